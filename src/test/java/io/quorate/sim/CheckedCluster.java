@@ -28,7 +28,6 @@ final class CheckedCluster {
     private Optional<String> id = Optional.empty();
     private Optional<CachedPolicy> cachedPolicy = Optional.empty();
     private final Set<String> tamperedHosts = new HashSet<>();
-    private boolean isRestored;
 
     private record CachedPolicy(Configuration configuration, Map<String, String> settings, ClusterPolicy policy) {}
 
@@ -74,10 +73,13 @@ final class CheckedCluster {
     }
 
     boolean hasBeenPrimary(SimServer server) {
-        return server == servers().get(0)
-                || recoveries().stream()
-                        .anyMatch(recovery -> recovery.kind().replacesPrimary()
-                                && recovery.successor().equals(Optional.of(server.key())));
+        return server == servers().get(0) || wasPromoted(server);
+    }
+
+    private boolean wasPromoted(SimServer server) {
+        return recoveries().stream()
+                .anyMatch(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.successor().equals(Optional.of(server.key())));
     }
 
     /** Empty until the leader has recorded the cluster. */
@@ -138,28 +140,12 @@ final class CheckedCluster {
         tamperedHosts.add(server.name());
     }
 
-    /** Records that a backup has brought back outdated tags, downtimes and policies. */
-    void markRestored() {
-        isRestored = true;
-    }
-
-    boolean isRestored() {
-        return isRestored;
-    }
-
-    /** If so, neither a forecast nor a replay without Quorate says what should happen. */
+    /** Only for the choices of a scenario. A check asks {@link #isTampered} about each server. */
     boolean hasTampering() {
-        return isRestored || !tamperedHosts.isEmpty();
+        return !tamperedHosts.isEmpty();
     }
 
-    /** If so, no server is left against which roles and rows could be judged. */
-    boolean hasTamperedPrimary() {
-        return !tamperedHosts.isEmpty()
-                && (tamperedHosts.contains(newestPrimary().name())
-                        || untamperedServers().isEmpty());
-    }
-
-    /** Whether the server, or one from which it replicates, was tampered with. */
+    /** Whether the server, or one from which it replicates, was tampered with. A promotion ends that. */
     boolean isTampered(SimServer server) {
         if (tamperedHosts.isEmpty()) {
             return false;
@@ -169,8 +155,9 @@ final class CheckedCluster {
                         Optional::isPresent,
                         current -> current.flatMap(SimServer::source).flatMap(sim.network()::find))
                 .limit(sim.servers().size())
-                .anyMatch(
-                        current -> tamperedHosts.contains(current.orElseThrow().name()));
+                .map(Optional::orElseThrow)
+                .anyMatch(current ->
+                        tamperedHosts.contains(current.name()) && (current.isNewAtAddress() || !wasPromoted(current)));
     }
 
     /** The servers to which the invariants of roles apply. */

@@ -106,7 +106,11 @@ final class ClaimChecks implements SimRaft.Listener {
                         && !isLocked
                         && state.jobRegistry().jobs().stream()
                                 .flatMap(job -> job.clusters().stream())
-                                .anyMatch(work -> work.isHeld() || work.needsCleanUp());
+                                .filter(work -> work.isHeld() || work.needsCleanUp())
+                                .flatMap(work -> work.steps().stream())
+                                .anyMatch(step -> simulation
+                                        .checkedCluster(statement.server())
+                                        .contains(step.server()));
             case REPAIR -> !isRecovering && !isLocked;
         };
     }

@@ -50,8 +50,7 @@ final class CostChecks implements SimRaft.Listener {
     private boolean isJudged(RecoveryRecord recovery) {
         return recovery.kind().replacesPrimary()
                 && recovery.successor().isPresent()
-                && recovery.result().flatMap(RecoveryRecord.Result::cost).isPresent()
-                && !sim.checkedCluster(oldPrimary(recovery)).hasTampering();
+                && recovery.result().flatMap(RecoveryRecord.Result::cost).isPresent();
     }
 
     private Optional<InvariantViolation> falseStatement(RecoveryRecord recovery) {
@@ -62,17 +61,18 @@ final class CostChecks implements SimRaft.Listener {
                     .findFirst()
                     .map(write -> violation(recovery, "the successor lacks " + write));
         }
-        if (cost.verdict() != Verdict.LOST || sim.faults().mayReuseGtids(sim.checkedCluster(oldPrimary(recovery)))) {
+        if (cost.verdict() != Verdict.LOST) {
             return Optional.empty();
         }
         List<Write> named = sim.network().writes().stream()
                 .filter(write ->
                         write.gtid().filter(gtid -> namesExactly(cost, gtid)).isPresent())
+                .filter(write -> !affected().sharesGtid(write))
                 .toList();
         Optional<InvariantViolation> present = named.stream()
                 .filter(write -> successor(recovery).hasRowOf(write))
                 // A server that was named for a restart may get the transactions back, which is no reason to be silent.
-                .filter(write -> !sim.faults().hasLostData(successor(recovery)))
+                .filter(write -> !affected().wasLostBy(successor(recovery), write))
                 .findFirst()
                 .map(write -> violation(recovery, "the successor has " + write));
         long lastNamedNanos = named.stream()
@@ -83,7 +83,7 @@ final class CostChecks implements SimRaft.Listener {
         return present.or(() -> missingWrites(recovery).stream()
                 .filter(write -> write.loggedAtNanos() < lastNamedNanos
                         && !covers(cost, write)
-                        && (write.server().hasRowOf(write) || !sim.faults().hasLostData(write.server()))
+                        && !affected().wasLostBy(write.server(), write)
                         && !isEvidenceStillToCome(write, recovery))
                 .findFirst()
                 .map(write -> violation(recovery, "the earlier " + write + " is missing too")));
@@ -93,13 +93,12 @@ final class CostChecks implements SimRaft.Listener {
     private boolean wasLostByFaultyStorage(Write write, RecoveryCost cost) {
         return cost.reason() == RecoveryCost.Reason.OLD_PRIMARY_COMPARED
                 && cost.baseline().filter(RecoveryCost.Baseline::wasDurable).isPresent()
-                && sim.faults().hasLostData(write.server())
-                && !write.server().hasRowOf(write);
+                && affected().wasLostBy(write.server(), write);
     }
 
     /** No failover can foresee a restart that loses data, or one after which the old primary takes writes again. */
     private boolean isEvidenceStillToCome(Write write, RecoveryRecord recovery) {
-        return sim.faults().outages(successor(recovery)).stream().anyMatch(period -> period.hasLostData)
+        return affected().wasLostBy(successor(recovery), write)
                 || sim.faults().outages(write.server()).stream()
                         .anyMatch(period -> period.restartsWritable && period.endNanos <= write.loggedAtNanos());
     }
@@ -113,6 +112,7 @@ final class CostChecks implements SimRaft.Listener {
                         // Written past read_only after the return, possibly under a GTID that a restart or a rewind had
                         // freed.
                         .filter(write -> !write.isByAdministrator())
+                        .filter(write -> !affected().sharesGtid(write))
                         .filter(write -> write.server().hasRowOf(write)
                                 && write.server()
                                         .executed()
@@ -126,8 +126,7 @@ final class CostChecks implements SimRaft.Listener {
     }
 
     private boolean canBeCompared(RecoveryRecord recovery) {
-        return !sim.faults().mayReuseGtids(sim.checkedCluster(oldPrimary(recovery)))
-                && sim.state()
+        return sim.state()
                         .recoveries()
                         .serverStatuses()
                         .of(recovery.failure().key())
@@ -167,7 +166,7 @@ final class CostChecks implements SimRaft.Listener {
                 .filter(write -> !write.wasLoggedByReplica() && !held.contains(write.id()))
                 .filter(write -> write.loggedAtNanos() >= termStart && write.loggedAtNanos() < nextTermStart)
                 .filter(write -> !successor(recovery).hasRowOf(write))
-                .filter(write -> !successor(recovery).hasDeletedRows())
+                .filter(write -> !affected().wasDeletedOn(successor(recovery), write))
                 .toList();
     }
 
@@ -189,6 +188,10 @@ final class CostChecks implements SimRaft.Listener {
                         mariaDb -> mariaDb.lastGtids().stream()
                                 .anyMatch(last -> last.toString().equals(gtid.toString()))))
                 .isPresent();
+    }
+
+    private AffectedWrites affected() {
+        return sim.faults().affectedWrites();
     }
 
     private SimServer oldPrimary(RecoveryRecord recovery) {

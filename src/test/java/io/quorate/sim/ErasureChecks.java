@@ -241,15 +241,20 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
         incompleteCopies.remove(server, IN_REWIND);
     }
 
+    private boolean hasSkippedWrites(SimServer replica, SimServer source) {
+        Set<Long> skipped = new HashSet<>(replica.skippedWritesOf(source));
+        skipped.removeAll(forgottenWrites);
+        return sim.network().writes().stream()
+                .anyMatch(write -> skipped.contains(write.id())
+                        && !sim.faults().affectedWrites().sharesGtid(write));
+    }
+
     @Override
     public void onCopied(SimServer server, SimServer donor) {
         boolean isDiverged = donor.source()
                 .flatMap(sim.network()::find)
                 .filter(source -> !source.isNewAtAddress())
-                // No probe shows which rows a reused GTID stands for.
-                .filter(source ->
-                        !(sim.faults().hasLostData(source) && sim.faults().mayReuseGtids(sim.checkedCluster(source))))
-                .filter(source -> !forgottenWrites.containsAll(donor.skippedWritesOf(source)))
+                .filter(source -> hasSkippedWrites(donor, source))
                 .isPresent();
         if (isDiverged || donor.hasDeletedRows() || incompleteCopies.containsKey(donor)) {
             incompleteCopies.put(server, "is a copy of " + donor + ", which lacks rows");

@@ -252,7 +252,8 @@ final class ErasureIncidents {
             if (replica.isUp() && replica != cluster.primary() && !tampering.hasStrangers()) {
                 faults.stopReplica(replica.name());
                 if (logs == 1) {
-                    tampering.change(replica, "runs without log_replica_updates", replica::disableLogReplicaUpdates);
+                    sim.traceSetup(replica + " runs without log_replica_updates");
+                    replica.disableLogReplicaUpdates();
                 } else if (logs == 2) {
                     sim.traceSetup(replica + " purges its binary logs");
                     replica.purgeBinaryLogs();
@@ -269,7 +270,8 @@ final class ErasureIncidents {
         cluster.replicas().stream()
                 .filter(other -> other != replica)
                 .forEach(other -> faults.delayReceiver(other.name(), Duration.ofMillis(600)));
-        tampering.change(replica, "is delayed by an hour", () -> replica.setSqlDelay(Duration.ofHours(1)));
+        sim.traceSetup(replica + " is delayed by an hour");
+        replica.setSqlDelay(Duration.ofHours(1));
         sim.sleep(Duration.ofMillis(500));
         if (!replace(primary, Outage.KILL)) {
             return;

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.partitioningBy;
 import static java.util.stream.Collectors.toList;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
@@ -58,6 +59,7 @@ public final class Faults {
         final Outage outage;
         final long startNanos;
         final List<String> disconnectedHosts = new ArrayList<>();
+        final Set<Write> lostWrites = new HashSet<>();
         long endNanos = ONGOING;
         boolean hasLostData;
         boolean restartsWritable;
@@ -116,6 +118,7 @@ public final class Faults {
     private final Map<SimServer, Long> lastStartNanos = new HashMap<>();
     private final Map<SimServer, Long> lastServerFaultChangeNanos = new HashMap<>();
     private final List<Long> nodeFaultEnds = new ArrayList<>();
+    private final AffectedWrites affectedWrites;
     private long stepCount;
     private long lastNodeFaultEnd = -1;
     private long lastFaultChangeNanos;
@@ -123,6 +126,7 @@ public final class Faults {
     Faults(Simulation simulation, EventLoop loop) {
         this.simulation = simulation;
         this.loop = loop;
+        this.affectedWrites = new AffectedWrites(simulation);
     }
 
     // Servers
@@ -186,8 +190,13 @@ public final class Faults {
                             + (lostTransactions > 0 ? " without its last " + lostTransactions + " transactions" : ""));
             if (lostTransactions > 0) {
                 period.hasLostData = true;
+                Set<Long> lost = server.heldWrites();
                 server.loseBinlogTail(lostTransactions);
                 server.loseRelayLog();
+                lost.removeAll(server.heldWrites());
+                simulation.network().writes().stream()
+                        .filter(write -> lost.contains(write.id()))
+                        .forEach(period.lostWrites::add);
             }
             server.start(isWritable);
             return;
@@ -520,6 +529,13 @@ public final class Faults {
         return outagePeriods.stream().filter(period -> period.server == server).toList();
     }
 
+    /** Also those of the servers that had this address earlier. */
+    List<OutagePeriod> outagesAt(InstanceKey address) {
+        return outagePeriods.stream()
+                .filter(period -> period.server.key().equals(address))
+                .toList();
+    }
+
     Optional<OutagePeriod> ongoingOutage(SimServer server) {
         return outagePeriods.stream()
                 .filter(period -> period.server == server && period.isOngoing())
@@ -644,13 +660,8 @@ public final class Faults {
                 .anyMatch(server -> lastLagNanos.getOrDefault(server, Long.MIN_VALUE) >= since);
     }
 
-    /** Whether a server restarted writable after losing its last transactions, and so may reuse their GTIDs. Quorate
-     * does not always detect this. */
-    boolean mayReuseGtids(CheckedCluster cluster) {
-        return outagePeriods.stream()
-                .filter(period -> period.restartsWritable && cluster.contains(period.server))
-                .anyMatch(restart -> outages(restart.server).stream()
-                        .anyMatch(loss -> loss.hasLostData && loss.startNanos <= restart.startNanos));
+    AffectedWrites affectedWrites() {
+        return affectedWrites;
     }
 
     private void traceNodeFault(String text, Duration duration) {

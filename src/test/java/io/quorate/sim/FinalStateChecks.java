@@ -17,7 +17,7 @@ import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,9 +75,7 @@ final class FinalStateChecks {
 
     /** The first violation in the current state; empty if there is none. */
     Optional<InvariantViolation> violation() {
-        if (cluster.hasTamperedPrimary()) {
-            return findUnfinishedWork().map(text -> new InvariantViolation(Invariant.CONVERGENCE, text));
-        }
+
         return findUnfinishedWork()
                 .or(this::findWrongPrimaryCount)
                 .or(this::findUnreportedBrokenReplica)
@@ -126,8 +124,7 @@ final class FinalStateChecks {
                     && primary().isPresent()
                     // An unfinished copy claims the server, and repoints it when it ends.
                     && !tagsOf(server).containsKey(PendingCopy.TAG)
-                    && !cluster.isTampered(server)
-                    && !cluster.hasTamperedPrimary()) {
+                    && !cluster.isTampered(server)) {
                 return Optional.of(server.name() + " is still waiting to be repointed");
             }
         }
@@ -154,7 +151,12 @@ final class FinalStateChecks {
                             simulation.state().recoveries().serverStatuses().isFenced(server.key()))
                     .map(server -> server.name() + " is fenced but writable");
         }
-        if (cluster.servers().stream().noneMatch(server -> simulation.faults().wasImpaired(server, 0))
+        if (simulation.isSpare(cluster.newestPrimary())) {
+            return Optional.empty();
+        }
+        if (cluster.servers().stream()
+                        .noneMatch(server ->
+                                server.isNewAtAddress() || simulation.faults().wasImpaired(server, 0))
                 && simulation.faults().nodeFaultCount(0) <= 1
                 && cluster.recoveries().stream().noneMatch(Invariants::isForced)) {
             return Optional.of(
@@ -252,12 +254,19 @@ final class FinalStateChecks {
                     && source.filter(this::isFailedCandidate).isEmpty()
                     && !isAheadOfSource
                     && !simulation.faults().isCutOffByOperator(server)
-                    && !simulation.faults().hasLostData(primary)) {
+                    && !holdsLostWrites(server, primary)) {
                 return Optional.of(server.name() + " does not replicate from " + primary.name()
                         + ", and no recovery reported it; its source is " + server.source());
             }
         }
         return Optional.empty();
+    }
+
+    /** Quorate does not connect such a replica, because the replica has the only copy. */
+    private boolean holdsLostWrites(SimServer replica, SimServer primary) {
+        return simulation.network().writes().stream()
+                .anyMatch(write ->
+                        simulation.faults().affectedWrites().wasLostBy(primary, write) && replica.hasReceived(write));
     }
 
     /**
@@ -310,17 +319,18 @@ final class FinalStateChecks {
 
     private Optional<String> findTableMismatch() {
         SimServer primary = primary().orElse(null);
-        if (primary == null || simulation.faults().mayReuseGtids(cluster)) {
+        if (primary == null) {
             return Optional.empty();
         }
-        Set<Long> expected = clientWrites(primary);
+        Set<Long> ignored = unreplicatedWrites(primary);
+        Set<Long> expected = difference(primary.rows().values(), ignored);
         for (SimServer server : reachableServers()) {
 
-            if (replicatesFrom(server, primary)
+            if (isInStepWith(server, primary)
                     && !tagsOf(server).containsKey("incomplete-data")
                     && !wasAwayWhileItsSourceLostData(server)
                     && !isLeftBlockedBySemiSync(server, primary)) {
-                Set<Long> actual = clientWrites(server);
+                Set<Long> actual = difference(server.rows().values(), ignored);
                 // A commit that still waits for semi-sync is not in the primary's table yet.
                 if (!actual.containsAll(expected)
                         || (actual.size() > expected.size() + primary.waitingCommits()
@@ -353,12 +363,14 @@ final class FinalStateChecks {
                                 cluster.policy().recoversPrimary(primary.key().toString(), view.alias()));
     }
 
-    private Set<Long> clientWrites(SimServer server) {
-        Set<Long> writes = new HashSet<>(server.rows().values());
-        simulation.network().writes().stream()
-                .filter(write -> write.isByAdministrator() || isOfReplicaThatRestartedWritable(write))
-                .forEach(write -> writes.remove(write.id()));
-        return writes;
+    /** The IDs of the writes that need not be the same on all servers. */
+    private Set<Long> unreplicatedWrites(SimServer primary) {
+        return simulation.network().writes().stream()
+                .filter(write -> write.isByAdministrator()
+                        || isOfReplicaThatRestartedWritable(write)
+                        || simulation.faults().affectedWrites().mayBeMissingOn(primary, write))
+                .map(Write::id)
+                .collect(Collectors.toSet());
     }
 
     private boolean isOfReplicaThatRestartedWritable(Write write) {
@@ -366,15 +378,17 @@ final class FinalStateChecks {
                 && simulation.faults().outages(write.server()).stream().anyMatch(period -> period.restartsWritable);
     }
 
-    private static Set<Long> difference(Set<Long> all, Set<Long> excluded) {
+    private static Set<Long> difference(Collection<Long> all, Set<Long> excluded) {
         return all.stream().filter(id -> !excluded.contains(id)).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private boolean replicatesFrom(SimServer server, SimServer primary) {
+    private boolean isInStepWith(SimServer server, SimServer primary) {
         SimServer current = server;
         for (int hops = 0; hops < cluster.servers().size(); hops++) {
             if (!current.isReplicating()
-                    || simulation.faults().ongoingOutage(current).isPresent()) {
+                    || simulation.faults().ongoingOutage(current).isPresent()
+                    || current.instance().configuredDelay().toNanos()
+                            > simulation.invariants().settleTimeoutNanos()) {
                 return false;
             }
             current = simulation.network().server(current.source().orElseThrow());
@@ -391,15 +405,13 @@ final class FinalStateChecks {
         List<Write> acknowledgedWrites = simulation.network().writes().stream()
                 .filter(write -> cluster.contains(write.server()) && write.wasAcknowledgedByReplicas())
                 .toList();
-        if (primary == null
-                || acknowledgedWrites.isEmpty()
-                || faults.mayReuseGtids(cluster)
-                || cluster.hasTamperedPrimary()) {
+        if (primary == null || acknowledgedWrites.isEmpty()) {
             return;
         }
         simulation.recordCoverage(Coverage.SEMI_SYNC_COMMIT);
         for (Write write : acknowledgedWrites) {
             if (!primary.hasRowOf(write)
+                    && !faults.affectedWrites().mayBeMissingOn(primary, write)
                     && !isLossReported(write)
                     && !LosslessChecks.wasAcknowledgedByLostReplicas(simulation, cluster, write)
                     && !write.receivers().stream()

@@ -43,10 +43,7 @@ final class HarmCheck {
     private void awaitCommit() {
         // A replay can win a race between the servers that the real run lost, so it proves nothing about an untouched
         // cluster.
-        if (checked.hasTampering()
-                || cluster.canCommit()
-                || cluster.isUntouched()
-                || !ObservedRun.canCommit(sim, cluster)) {
+        if (cluster.canCommit() || cluster.isUntouched() || !ObservedRun.canCommit(sim, cluster)) {
             return;
         }
         sim.recordCoverage(Coverage.OBSERVED_RUN);
@@ -60,8 +57,7 @@ final class HarmCheck {
                 && !isProxyWaitingForUnreachablePrimary()
                 && !isPrimaryBehindItsReplicas()
                 && !hasSuccessorFailedInBlockPeriod()
-                && !isStoppedAcknowledgerUnreachable()
-                && !checked.hasTampering()) {
+                && !isStoppedAcknowledgerUnreachable()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
             if (waitedNanos > sim.invariants().settleTimeoutNanos()) {
                 throw new InvariantViolation(
@@ -77,6 +73,7 @@ final class HarmCheck {
         List<SimServer> usableServers = checked.servers().stream()
                 .filter(server -> faults.ongoingOutage(server).isEmpty()
                         && !faults.wasStopped(server)
+                        && !server.isNewAtAddress()
                         && !sim.tags(server.name()).containsKey(PendingCopy.TAG)
                         && !(server.isRejectedBySource() && faults.hasSourceLostData(server))
                         && !(server.isApplierBroken()

@@ -50,8 +50,7 @@ final class Invariants {
         claimChecks.check(statement);
 
         statementChecks.check(statement);
-        if ((outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY)
-                && !simulation.checkedCluster(statement.server()).hasTamperedPrimary()) {
+        if (outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY) {
             promotionChecks.checkBeforeStatement(statement);
         }
     }
@@ -66,7 +65,7 @@ final class Invariants {
                 .filter(server ->
                         server.isWritable() && faults.ongoingOutage(server).isEmpty())
                 .toList();
-        if (writableServers.size() < 2 || cluster.hasTamperedPrimary()) {
+        if (writableServers.size() < 2) {
             lastSingleWriterNanos.put(cluster, loop.now());
             return;
         }

@@ -11,8 +11,10 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.WritesToRestore;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Checks {@link Invariant#LOSSLESS} for the writes that clients send after this object was created. */
 final class LosslessChecks implements SimRaft.Listener {
@@ -21,6 +23,7 @@ final class LosslessChecks implements SimRaft.Listener {
     private final CheckedCluster cluster;
     private final boolean blocksWrites;
     private final int earlierWriteCount;
+    private final Set<SimServer> abandonedPrimaries = new HashSet<>();
 
     /** Checks the first cluster, whose guarantee must be in force. */
     LosslessChecks(Simulation sim) {
@@ -33,6 +36,10 @@ final class LosslessChecks implements SimRaft.Listener {
         this.blocksWrites = cluster.setting(DurabilityKeys.ON_TOO_FEW_REPLICAS).equals("block");
         this.earlierWriteCount = sim.network().writes().size();
         sim.raft().listen(this);
+    }
+
+    void acceptLossOf(SimServer primary) {
+        abandonedPrimaries.add(primary);
     }
 
     /** The server's committed record. */
@@ -62,6 +69,12 @@ final class LosslessChecks implements SimRaft.Listener {
     /** Whether the server has lost transactions in a restart during its promotion, and the recovery has reported that. */
     private boolean hasLostDataAsCandidate(SimServer server) {
         return sim.faults().hasLostData(server) && sim.tags(server.name()).containsKey(LostCommits.TAG);
+    }
+
+    private boolean staysReadOnlyForLossOf(Write write, SimServer primary) {
+        return !primary.isWritable()
+                && (hasLostDataAsPrimary(primary) || hasLostDataAsCandidate(primary))
+                && sim.faults().affectedWrites().wasLostBy(primary, write);
     }
 
     /** Quorate cannot disable semi-sync on a replica that it cannot reach, which may return to the replaced primary. */
@@ -125,6 +138,7 @@ final class LosslessChecks implements SimRaft.Listener {
         List<Write> writes = sim.network().writes().stream()
                 .skip(earlierWriteCount)
                 .filter(write -> write.isAcknowledged() && cluster.contains(write.server()))
+                .filter(write -> !write.server().isNewAtAddress())
                 .filter(write -> !write.isByAdministrator() && !followsWritableRestart(write))
                 .filter(write -> !sim.faults().wasEndedWithoutReplica(write))
                 .toList();
@@ -133,16 +147,16 @@ final class LosslessChecks implements SimRaft.Listener {
                 .map(RecoveryRecord::successor)
                 .flatMap(Optional::stream)
                 .reduce((earlier, later) -> later)
-                .map(sim.network()::server)
-                .filter(server ->
-                        (server.isWritable() || !(hasLostDataAsPrimary(server) || hasLostDataAsCandidate(server)))
-                                && !sim.faults().mayReuseGtids(cluster));
+                .map(sim.network()::server);
         for (Write write : writes) {
             if (blocksWrites && !write.wasAcknowledgedByReplicas()) {
                 throw new InvariantViolation(Invariant.LOSSLESS, write + " did not wait for a replica");
             }
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
                     && !wasAcknowledgedByLostReplicas(sim, cluster, write)
+                    && !abandonedPrimaries.contains(write.server())
+                    && !sim.faults().affectedWrites().mayBeMissingOn(primary.get(), write)
+                    && !staysReadOnlyForLossOf(write, primary.get())
                     && !awaitsCandidate(write, primary.get())
                     && !hasLostOnlyCopy(write, primary.get())) {
                 throw new InvariantViolation(

@@ -13,14 +13,13 @@ record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
 
     /** Blocks. Does nothing in most clusters, to save time. */
     void makeOne() {
-        List<SimServer> replicas = cluster.replicas();
+        List<SimServer> replicas = untamperedReplicas();
         SimServer primary = cluster.primary();
         if (!dice.oneIn(3)
                 || replicas.size() < 2
                 || !primary.isWritable()
                 // STOP REPLICA would wait for an applier that the server's own semi-sync setting blocks.
-                || replicas.stream().anyMatch(replica -> replica.waitingCommits() > 0)
-                || cluster.checked().hasTampering()) {
+                || replicas.stream().anyMatch(replica -> replica.waitingCommits() > 0)) {
             return;
         }
         awaitProbes();
@@ -75,15 +74,15 @@ record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
 
     /** Moves a replica that Quorate still wants to repoint, as soon as that replica is back. Returns the check for the end. */
     Runnable overtakeConvergence() {
-        SimServer source = cluster.replicas().stream()
+        SimServer source = untamperedReplicas().stream()
                 .filter(server -> sim.faults().ongoingOutage(server).isEmpty() && !server.isDelayed())
                 .findFirst()
                 .orElse(null);
-        SimServer replica = cluster.checked().servers().stream()
+        SimServer replica = cluster.checked().untamperedServers().stream()
                 .filter(this::waitsForConvergence)
                 .findFirst()
                 .orElse(null);
-        if (source == null || replica == null || cluster.checked().hasTampering() || dice.oneIn(2)) {
+        if (source == null || replica == null || dice.oneIn(2)) {
             return () -> {};
         }
         // Quorate cannot tell a source that it has found or set itself from the same source set by hand.
@@ -107,6 +106,12 @@ record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
             awaitProbes();
             checkKept(description, () -> replica.source().equals(Optional.of(source.key())));
         };
+    }
+
+    private List<SimServer> untamperedReplicas() {
+        return cluster.replicas().stream()
+                .filter(replica -> !cluster.checked().isTampered(replica))
+                .toList();
     }
 
     private boolean waitsForConvergence(SimServer server) {

@@ -30,28 +30,37 @@ final class ObservedRun {
 
     /** Whether clients can commit at the end of the replay. No simulated time passes in the real run. */
     static boolean canCommit(Simulation real, ScenarioCluster cluster) {
+        if (cluster.primary().isNewAtAddress()) {
+            return false;
+        }
         List<Action> actions = new ArrayList<>();
         List<SimServer> servers = cluster.checked().servers();
         SimServer firstPrimary = servers.get(0);
         int plannedCount = 1 + cluster.plan().directReplicas() + cluster.plan().indirectReplicas();
-        List<SimServer> plannedServers = servers.subList(0, plannedCount);
-        Map<SimServer, List<OutagePeriod>> replayed = new HashMap<>();
+        List<String> plannedHosts =
+                servers.stream().limit(plannedCount).map(SimServer::name).toList();
+        Map<String, List<OutagePeriod>> replayed = new HashMap<>();
         for (SimServer server : servers) {
-            for (OutagePeriod period : real.faults().outages(server)) {
-                SimServer target =
-                        server == period.primary ? firstPrimary : server == firstPrimary ? period.primary : server;
+            for (OutagePeriod period : real.faults().outagesAt(server.key())) {
+                String target = hostInReplay(server, period.primary, firstPrimary);
                 List<OutagePeriod> ofTarget = replayed.computeIfAbsent(target, _ -> new ArrayList<>());
                 if (ofTarget.stream().anyMatch(other -> hidesRestart(period, other) || hidesRestart(other, period))) {
                     return false;
                 }
                 ofTarget.add(period);
-                if (plannedServers.contains(target)) {
-                    addOutage(actions, period, target.name());
+                if (plannedHosts.contains(target)) {
+                    addOutage(actions, period, target);
                 }
+            }
+            String host = hostInReplay(server, cluster.primary(), firstPrimary);
+            if (server.isNewAtAddress() && plannedHosts.contains(host)) {
+                // A server that has lost its address never returns.
+                actions.add(
+                        new Action(real.clock().nanoTime(), sim -> sim.faults().kill(host)));
             }
         }
         for (Faults.ReplicaFault fault : real.faults().replicaFaults()) {
-            if (plannedServers.subList(1, plannedCount).contains(fault.replica())) {
+            if (plannedHosts.subList(1, plannedCount).contains(fault.replica().name())) {
                 actions.add(new Action(fault.nanos(), fault.replay()));
             }
         }
@@ -73,6 +82,10 @@ final class ObservedRun {
         real.traceSetup(
                 "with Quorate only observing, " + cluster.name() + (canCommit.get() ? " can" : " cannot") + " commit");
         return canCommit.get();
+    }
+
+    private static String hostInReplay(SimServer server, SimServer primary, SimServer firstPrimary) {
+        return (server.key().equals(primary.key()) ? firstPrimary : server == firstPrimary ? primary : server).name();
     }
 
     /**
@@ -119,9 +132,8 @@ final class ObservedRun {
     }
 
     private static boolean hasLostRowsOf(SimServer primary, SimServer replica, Simulation sim) {
-        return sim.faults().mayReuseGtids(sim.checkedCluster(primary))
-                && sim.network().writes().stream()
-                        .anyMatch(write ->
-                                write.server() == primary && replica.hasRowOf(write) && !primary.hasRowOf(write));
+        return sim.network().writes().stream()
+                .anyMatch(write -> replica.hasRowOf(write)
+                        && sim.faults().affectedWrites().wasLostBeforeWritableRestart(primary, write));
     }
 }

@@ -38,7 +38,7 @@ final class OutageChecks {
         long startNanos = sim.clock().nanoTime();
         long reopenings = reopenings();
         Optional<SimServer> writer = cluster.proxyWriter();
-        while (!cluster.checked().hasTampering() && worstFinding().isEmpty() && !cluster.canCommit()) {
+        while (worstFinding().isEmpty() && !cluster.canCommit()) {
             long nowNanos = sim.clock().nanoTime();
             startNanos = sim.leader().isEmpty()
                     ? nowNanos
@@ -73,7 +73,7 @@ final class OutageChecks {
 
     /** Runs the command of the worst finding for as long as clients cannot commit. Call after all other checks. */
     void followAdvice() {
-        for (int i = 0; i < MAX_COMMANDS && !cluster.checked().hasTampering(); i++) {
+        for (int i = 0; i < MAX_COMMANDS; i++) {
             Optional<String> command = firstCommand();
             if (command.isEmpty()
                     || cluster.canCommit()
@@ -81,7 +81,7 @@ final class OutageChecks {
                 return;
             }
             sim.recordCoverage(Coverage.FOLLOWED_ADVICE);
-            cluster.recordHelp();
+
             if (!sim.waitUntil(
                     () -> !firstCommand().equals(command)
                             && cluster.checked().runningRecoveries().isEmpty(),
@@ -100,14 +100,23 @@ final class OutageChecks {
         sim.traceOperator(cluster.name() + ": follows the advice " + String.join(" ", words));
         switch (words.get(1)) {
             case "ack-recovery" -> cluster.operator().acknowledgeRecoveries();
-            case "set-writeable" -> run(new SwitchReadOnly(key(words.get(2)), false));
+            case "set-writeable" -> {
+                cluster.acceptLoss();
+                run(new SwitchReadOnly(key(words.get(2)), false));
+            }
             case "start-replica" -> run(new StartReplica(key(words.get(2)), /* isRestart= */ false));
-            case "disable-semi-sync-source" -> run(new SwitchSemiSync(key(words.get(2)), Side.SOURCE, false));
-            case "recover" ->
+            case "disable-semi-sync-source" -> {
+                cluster.endGuarantee();
+                run(new SwitchSemiSync(key(words.get(2)), Side.SOURCE, false));
+            }
+            case "recover" -> {
+                cluster.acceptLoss();
                 sim.await(sim.recover(
                         key(words.get(2)).host(),
                         words.stream().skip(4).findFirst().map(to -> key(to).host())));
+            }
             case "policy" -> {
+                cluster.endGuarantee();
                 String[] setting = words.get(4).split("=");
                 sim.commitPersistently(new ClusterChange.SetPolicy(
                         cluster.checked().entry().orElseThrow().id(),

@@ -107,14 +107,13 @@ final class PromotionChecks implements SimRaft.Listener {
     private void checkSuccessorHasAllCommits(SimServer successor, SimServer failedPrimary, RecoveryRecord recovery) {
         Faults faults = simulation.faults();
         CheckedCluster cluster = simulation.checkedCluster(successor);
-        boolean isIncompleteByChoice =
-                successor.hasDeletedRows() && cluster.setting(RecoveryKeys.ALLOW_FILTERED_PROMOTION);
-        if (faults.mayReuseGtids(cluster) || isIncompleteByChoice) {
-            return;
-        }
+        AffectedWrites affected = faults.affectedWrites();
+        boolean mayBeIncomplete = cluster.setting(RecoveryKeys.ALLOW_FILTERED_PROMOTION);
         List<Write> missingWrites = simulation.network().writes().stream()
                 .filter(write ->
                         write.isAcknowledged() && write.server() == failedPrimary && !successor.hasRowOf(write))
+                .filter(write ->
+                        !affected.sharesGtid(write) && !(mayBeIncomplete && affected.wasDeletedOn(successor, write)))
                 .toList();
         long since = firstRecoveryStartNanos(recovery)
                 - simulation
@@ -198,11 +197,8 @@ final class PromotionChecks implements SimRaft.Listener {
             resolution.result().errors().forEach(this::checkNoInternalError);
             RecoveryRecord recovery =
                     transition.state().recoveries().recovery(resolution.uid()).orElseThrow();
-            SimServer failedServer =
-                    simulation.network().server(recovery.failure().key());
-            if (recovery.kind().replacesPrimary()
-                    && resolution.result().isSuccessful()
-                    && !simulation.checkedCluster(failedServer).hasTamperedPrimary()) {
+
+            if (recovery.kind().replacesPrimary() && resolution.result().isSuccessful()) {
                 checkSuccessfulRecovery(recovery, resolution.result());
             }
         }

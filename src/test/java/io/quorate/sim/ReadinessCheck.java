@@ -129,7 +129,6 @@ final class ReadinessCheck {
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
         return faults.nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) <= 1
-                && !cluster.checked().hasTampering()
                 && !hasHiddenFault
                 && !cluster.operator().wasSwitchChangedSince(forecastAtNanos)
                 && firstOutage().filter(period -> period.endNanos >= replacedAt).isPresent()
@@ -198,8 +197,7 @@ final class ReadinessCheck {
                 // The last probe may predate the moment at which this durability turned semi-sync off.
                 .filter(write ->
                         !cluster.checked().setting(DurabilityKeys.DURABILITY).equals("async"))
-                // No probe shows which rows a reused GTID stands for.
-                .filter(write -> !simulation.faults().mayReuseGtids(cluster.checked()))
+                .filter(write -> !simulation.faults().affectedWrites().mayBeMissingOn(promotedServer, write))
                 .filter(write -> write.isAcknowledged()
                         && write.server() == primary
                         && !promotedServer.hasRowOf(write)

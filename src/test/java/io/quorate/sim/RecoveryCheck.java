@@ -108,8 +108,6 @@ final class RecoveryCheck {
                 .allMatch(
                         server -> server == failure.server || isSteady(server) || (isLongGone(server) && !isAnyHidden));
         if (!failure.isOngoing()
-                || checked.hasTampering()
-                || faults.mayReuseGtids(checked)
                 || !allowsFailover()
                 || hasPreviewRuledOutFailover()
                 || isKnownLossRefused()
@@ -176,7 +174,8 @@ final class RecoveryCheck {
                 && !faults.wasStopped(replica)
                 && !faults.hasErrantTransactions(replica)
                 && !cluster.operator().hasRestrained(replica, failure.startNanos)
-                && !replica.isDelayed();
+                && !replica.isDelayed()
+                && !checked.isTampered(replica);
     }
 
     /** After a job's restart, an option file can make a replica acknowledge again. No probe rules out a second restart. */

@@ -65,7 +65,7 @@ final class RepairChecks {
     }
 
     private void check(Statement statement) {
-        if (!isOfRepair(statement) || cluster.checked().hasTampering()) {
+        if (!isOfRepair(statement)) {
             return;
         }
         sim.recordCoverage(Coverage.REPAIR);

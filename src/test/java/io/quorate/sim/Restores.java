@@ -42,7 +42,7 @@ final class Restores implements SimRaft.Listener {
 
     void restoreAfter(Duration delay) {
         sim.sleep(delay);
-        sim.checkedClusters().forEach(CheckedCluster::markRestored);
+
         SimBackups.restore(sim, dice.pick(backups), dice.oneIn(2));
     }
 }

@@ -103,7 +103,6 @@ final class Scenario {
             clusters.forEach(cluster -> new OutageChecks(sim, cluster).followAdvice());
         }
         clusters.stream()
-                .filter(cluster -> !cluster.hasGotHelp() && !cluster.checked().hasTamperedPrimary())
                 .map(cluster -> sim.fork(cluster.name(), () -> heal(cluster)))
                 .toList()
                 .forEach(sim.clock()::await);

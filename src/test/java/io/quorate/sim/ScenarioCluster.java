@@ -33,7 +33,6 @@ final class ScenarioCluster {
     private int hostCount;
     private boolean hasBeenLossless;
     private boolean hasGotStatement;
-    private boolean hasGotHelp;
 
     /** Adds the servers, the proxy and the client. */
     ScenarioCluster(Simulation sim, ClusterPlan plan) {
@@ -97,7 +96,7 @@ final class ScenarioCluster {
 
     /** Replaces the cluster's settings. Blocks. */
     void apply(SortedMap<String, String> policy) {
-        losslessChecks = Optional.empty();
+        endGuarantee();
         hasBeenLossless |= checked.isLossless();
         operator.apply(policy);
     }
@@ -215,15 +214,6 @@ final class ScenarioCluster {
                         .flatMap(view -> leader.services().ports().findings().ofCluster(view).stream()));
     }
 
-    void recordHelp() {
-        hasGotHelp = true;
-    }
-
-    /** Whether an operator has followed a finding's advice, and so may have accepted a loss. */
-    boolean hasGotHelp() {
-        return hasGotHelp;
-    }
-
     private boolean isGuaranteed() {
         return LosslessChecks.recordOf(sim, primary().key()).isGuaranteed();
     }
@@ -243,7 +233,7 @@ final class ScenarioCluster {
 
     /** Tries to commit, through the proxy if there is one. Blocks for a moment. */
     boolean canCommit() {
-        List<Write> writes = proxy.map(route -> route.writer().stream())
+        List<Write> writes = proxy.map(route -> route.writer().filter(server -> !server.isNewAtAddress()).stream())
                 .orElseGet(() -> checked.untamperedServers().stream().filter(SimServer::isWritable))
                 .map(tester::write)
                 .toList();
@@ -259,17 +249,21 @@ final class ScenarioCluster {
         }
     }
 
-    /** An operator has named a successor, and so accepts a loss. */
+    /** An operator chooses the primary, and so accepts the loss of commits of the current one. */
     void acceptLoss() {
+        losslessChecks.ifPresent(checks -> checks.acceptLossOf(primary()));
+    }
+
+    /** An operator changes the durability, or turns semi-sync off. */
+    void endGuarantee() {
         losslessChecks = Optional.empty();
     }
 
     void checkCommitsAndRoutes() {
-        if (checked.hasTamperedPrimary() || !checked.runningRecoveries().isEmpty()) {
+        if (!checked.runningRecoveries().isEmpty()) {
             return;
         }
-        // A restore may have brought back another durability.
-        losslessChecks.filter(checks -> !checked.isRestored()).ifPresent(checks -> {
+        losslessChecks.ifPresent(checks -> {
             checks.check();
             sim.recordCoverage(Coverage.LOSSLESS_CHECKED);
         });

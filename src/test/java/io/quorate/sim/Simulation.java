@@ -221,6 +221,11 @@ public final class Simulation {
         separateClustersByHost.put(server.name(), cluster);
     }
 
+    /** Whether the server has yet to join a cluster. */
+    boolean isSpare(SimServer server) {
+        return spareHosts.contains(server.name());
+    }
+
     CheckedCluster checkedCluster(SimServer server) {
         if (spareHosts.contains(server.name())) {
             server.source().flatMap(network::find).ifPresent(source -> {

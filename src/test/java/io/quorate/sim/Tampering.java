@@ -115,10 +115,9 @@ final class Tampering {
 
     /** Deletes the server's rows, and tags the server as an operator would. Blocks. */
     void makeIncomplete(SimServer server) {
-        cluster.checked().markTampered(server);
         sim.commitPersistently(new MetadataChange.PutTag(server.key(), IncompleteData.TAG, "filtered"));
         if (server.isUp()) {
-            server.deleteRowsUnlogged();
+            sim.faults().affectedWrites().deleteRows(server);
             sim.recordCoverage(ErasureCoverage.INCOMPLETE_SERVER);
         }
     }

@@ -71,7 +71,8 @@ final class WholeCheck {
                 .filter(SimServer::isWritable)
                 .toList();
         if (writers.isEmpty()) {
-            return (needsPersonToOpen(cluster.primary())
+            return (cluster.primary().isNewAtAddress()
+                                    || needsPersonToOpen(cluster.primary())
                                     || hasCandidateWithUnexplainedWrites()
                                     || cluster.hasPrimaryDivergedFromCandidate())
                             && hasCriticalFinding()
