@@ -2,6 +2,7 @@ package io.quorate.app.log;
 
 import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.consensus.log.SingleNodeLog;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.service.port.LocalMember;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,11 @@ public record WarmUpLogProvider(String node, SingleNodeLog log) implements LogPr
     @Override
     public void open(ActorContext<?> guardian) {
         guardian.spawn(log.behavior(), "log");
+    }
+
+    @Override
+    public PeerChannel startPeerChannel(ActorContext<?> guardian) {
+        return new LoopbackPeers(node);
     }
 
     @Override

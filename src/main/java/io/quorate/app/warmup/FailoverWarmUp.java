@@ -34,16 +34,16 @@ public final class FailoverWarmUp {
     /**
      * Blocks until the failovers have ended, and returns their records.
      *
-     * @param timeBudget after this time no further failover begins
+     * @param timeBudget counted from the end of the first failover; after it, no further failover begins
      * @throws CancellationException as soon as {@code isCancelled} is true
      */
     public static List<RecoveryRecord> run(int failovers, Duration timeBudget, BooleanSupplier isCancelled)
             throws TimeoutException {
-        long startNanos = System.nanoTime();
         try (WarmUpNode node = new WarmUpNode()) {
             FailoverWarmUp warmUp = new FailoverWarmUp(node, isCancelled);
             warmUp.await("start", () -> node.log().leadership().isLeader());
             warmUp.failOver();
+            long startNanos = System.nanoTime();
             for (int i = 1; i < failovers && System.nanoTime() - startNanos < timeBudget.toNanos(); i++) {
                 warmUp.failOver();
             }

@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,6 +112,23 @@ class FailoverWarmUpTest {
             assertThat(node.readModel().view().clusters()).isEmpty();
             assertThat(counters(node)).isNotEmpty().isEqualTo(countersBefore);
         }
+    }
+
+    @Test
+    void aPeerVotesOnTheFailureAndTheFirstFailoverIsOutsideTheTimeBudget() throws Exception {
+        AtomicInteger checks = new AtomicInteger();
+        Duration budget = Duration.ofSeconds(1);
+        List<RecoveryRecord> recoveries = FailoverWarmUp.run(2, budget, () -> {
+            if (checks.incrementAndGet() == 1) {
+                LockSupport.parkNanos(budget.toNanos());
+            }
+            return false;
+        });
+        awaitNoWarmUpThreads();
+        assertThat(recoveries)
+                .hasSize(2)
+                .allSatisfy(recovery -> assertThat(recovery.failure().evidence())
+                        .anyMatch(evidence -> evidence.contains("-peer")));
     }
 
     @Test
