@@ -127,8 +127,8 @@ class FailoverWarmUpTest {
         awaitNoWarmUpThreads();
         assertThat(recoveries)
                 .hasSize(2)
-                .allSatisfy(recovery -> assertThat(recovery.failure().evidence())
-                        .anyMatch(evidence -> evidence.contains("-peer")));
+                .allSatisfy(recovery ->
+                        assertThat(recovery.failure().evidence()).anyMatch(evidence -> evidence.contains("-peer")));
     }
 
     @Test

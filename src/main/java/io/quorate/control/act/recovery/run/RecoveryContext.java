@@ -302,7 +302,7 @@ public final class RecoveryContext implements AutoCloseable {
     /** Runs a plan that makes a server writable. */
     public PlanReport run(Plan plan, StepGuard replacementGuard, WriteGate gate) {
         noteChanges(plan);
-        return executor.run(plan, replacementGuard, step -> journal.record(step.describe()), Eraser.NONE, gate);
+        return executor.run(plan, replacementGuard, journal::record, Eraser.NONE, gate);
     }
 
     /** Runs the plan with the given guard in addition to the recovery's own guard. */
@@ -321,7 +321,7 @@ public final class RecoveryContext implements AutoCloseable {
         try {
             return executor.run(plan, guard.and(closedGuard), step -> {
                 if (!isClosed) {
-                    journal.record(step.describe());
+                    journal.record(step);
                 }
                 listener.accept(step);
             });

@@ -4,6 +4,8 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.control.act.operations.executor.StepReport;
+import io.quorate.control.act.operations.plan.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,10 @@ public final class StepJournal {
     private final ReplicatedLog log;
     private final Tasks tasks;
     private final List<RecordSteps.Step> bufferedSteps = new ArrayList<>();
+
+    /** Whether the buffer holds a step that must not wait for the next one. */
+    private boolean isBatchDue;
+
     private boolean isOpen;
     private boolean isWriting;
     private boolean isDelayed;
@@ -47,9 +53,21 @@ public final class StepJournal {
         recordAll(List.of(message));
     }
 
+    /** A successful read of a position is written with the next message, because its commit would slow a failover. */
+    void record(StepReport report) {
+        boolean canWait =
+                report.step() instanceof Step.ReadPositions && report.outcome().isSuccessful();
+        add(List.of(report.describe()), canWait);
+    }
+
     void recordAll(List<String> messages) {
+        add(messages, /* canWait= */ false);
+    }
+
+    private void add(List<String> messages, boolean canWait) {
         synchronized (this) {
             messages.forEach(message -> bufferedSteps.add(new RecordSteps.Step(tasks.instant(), message)));
+            isBatchDue |= !canWait;
         }
         write();
     }
@@ -87,7 +105,7 @@ public final class StepJournal {
     private void write(boolean mayDelay) {
         List<RecordSteps.Step> batch;
         synchronized (this) {
-            if (!isOpen || bufferedSteps.isEmpty()) {
+            if (!isOpen || bufferedSteps.isEmpty() || !(isBatchDue || isFlushAwaited)) {
                 return;
             }
             if (flushed.isDone()) {
@@ -104,6 +122,7 @@ public final class StepJournal {
                 return;
             }
             isWriting = true;
+            isBatchDue = false;
             batch = List.copyOf(bufferedSteps);
             bufferedSteps.clear();
         }
