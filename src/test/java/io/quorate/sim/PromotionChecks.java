@@ -5,7 +5,6 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
-import io.quorate.control.act.recovery.plan.DesignatedSuccessor;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
@@ -163,7 +162,7 @@ final class PromotionChecks implements SimRaft.Listener {
         // The two histories conflict, and an operator has chosen one of them.
         boolean isOperatorsChoice = successor.flavor() == Flavor.MARIADB
                 && simulation.faults().hasErrantTransactions(successor)
-                && DesignatedSuccessor.of(recovery).isPresent();
+                && recovery.designatedSuccessor().isPresent();
         return serverWithCommit.isApplierBroken()
                 || isOperatorsChoice
                 || hasFetchedFromOldPrimary(serverWithCommit, failedPrimary, recovery)
