@@ -175,7 +175,7 @@ final class ServerRules {
             return unblock.get();
         }
         if (diagnosis.code() == DiagnosisCode.STUCK_REPLICA
-                && diagnosis.facts().storageStall().isPresent()) {
+                && diagnosis.facts().threads().storageStall().isPresent()) {
             return Actions.showServer(
                     "Check the volumes of its data, relay logs and binary logs. Free space, or repair the disk.");
         }
@@ -187,7 +187,7 @@ final class ServerRules {
         if (diagnosis.code() == DiagnosisCode.PRIMARY_CANNOT_WRITE
                 && diagnosis.actionability().recovery().isEmpty()) {
             return Actions.showServer(
-                    switch (diagnosis.facts().commitStall().orElse(CommitStall.STORAGE)) {
+                    switch (diagnosis.facts().writes().commitStall().orElse(CommitStall.STORAGE)) {
                         case LOCK ->
                             "End the session that holds the lock, or the long query that a FLUSH or a schema change waits for.";
                         case INSERTS_FAIL, TABLES_FULL ->
@@ -273,7 +273,7 @@ final class ServerRules {
     private FindingSeverity severityOf(Diagnosis diagnosis) {
         if (diagnosis.code() == DiagnosisCode.REFUSES_CLIENTS
                 && isPrimary()
-                && diagnosis.facts().clientRefusalDuration().compareTo(LASTING_REFUSAL) >= 0) {
+                && diagnosis.facts().writes().clientRefusalDuration().compareTo(LASTING_REFUSAL) >= 0) {
             return FindingSeverity.CRITICAL;
         }
         return switch (diagnosis.code().severity()) {

@@ -92,7 +92,7 @@ final class WriteFindings {
     private static Optional<String> obstacle(ClusterFacts facts, Member primary) {
         return facts.cluster().diagnoses().stream()
                 .filter(diagnosis -> diagnosis.key().equals(primary.key()))
-                .flatMap(diagnosis -> diagnosis.facts().writeProbeObstacle().stream())
+                .flatMap(diagnosis -> diagnosis.facts().writes().writeProbeObstacle().stream())
                 .findFirst();
     }
 }

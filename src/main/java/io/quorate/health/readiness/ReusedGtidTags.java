@@ -72,15 +72,16 @@ final class ReusedGtidTags {
 
     private static void addChanges(Diagnosis diagnosis, List<RecordChange> changes) {
         Member member = diagnosis.facts().member();
-        if (diagnosis.facts().hasDiverged()) {
-            changes.add(putDivergedTag(member, diagnosis.facts().heldLostGtids()));
+        if (diagnosis.facts().history().hasDiverged()) {
+            changes.add(putDivergedTag(member, diagnosis.facts().history().heldLostGtids()));
         }
         if (!member.record().has(ReusedGtids.class)) {
             diagnosis
                     .facts()
+                    .history()
                     .reusedGtids()
                     .map(gtids -> new ReusedGtids(
-                            Optional.of(gtids), diagnosis.facts().lostByHolder()))
+                            Optional.of(gtids), diagnosis.facts().history().lostByHolder()))
                     .ifPresent(entry -> changes.add(RecordChange.put(member, entry)));
         }
     }
@@ -92,7 +93,10 @@ final class ReusedGtidTags {
         InstanceKey key = server.key();
         if (!isBeingReplaced(key, history)
                 || LostTransactions.hasIntactRestart(server)
-                || !diagnosis.facts().hasRestartedIntact(cluster.topology().replicasOf(key))) {
+                || !diagnosis
+                        .facts()
+                        .history()
+                        .hasRestartedIntact(cluster.topology().replicasOf(key))) {
             return Optional.empty();
         }
         return server.instance()

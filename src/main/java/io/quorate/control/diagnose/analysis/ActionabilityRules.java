@@ -54,11 +54,11 @@ final class ActionabilityRules {
             return forPrimaryThatRefusesClients(facts);
         }
         if (code == DiagnosisCode.NO_WRITABLE_PRIMARY
-                && !facts.otherWritablePrimaries().isEmpty()) {
-            return Actionability.detectionOnly(
-                    "The cluster already has a writable primary: " + facts.otherWritablePrimaries());
+                && !facts.history().otherWritablePrimaries().isEmpty()) {
+            return Actionability.detectionOnly("The cluster already has a writable primary: "
+                    + facts.history().otherWritablePrimaries());
         }
-        if (code == DiagnosisCode.STUCK_REPLICA && facts.isReplicationStoppedManually()) {
+        if (code == DiagnosisCode.STUCK_REPLICA && facts.threads().isReplicationStoppedManually()) {
             return Actionability.none("Replication was stopped manually; start-replica resumes it");
         }
         return switch (code.handling()) {
@@ -137,10 +137,10 @@ final class ActionabilityRules {
         }
         if (facts.serverRole() == ServerRole.PRIMARY
                 && !facts.wasSeenByThisProcess()
-                && !facts.otherWritablePrimaries().isEmpty()) {
+                && !facts.history().otherWritablePrimaries().isEmpty()) {
             return Verdict.unknown(
                     "The primary may have been replaced while this node was down; other writable primaries: "
-                            + facts.otherWritablePrimaries());
+                            + facts.history().otherWritablePrimaries());
         }
         int connectedReplicas =
                 facts.countReplicasWith(ReplicaEvidence.CONNECTED) + facts.countReplicasWith(ReplicaEvidence.RECEIVING);
@@ -210,7 +210,8 @@ final class ActionabilityRules {
             return Actionability.detectionOnly(
                     "A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off");
         }
-        return facts.writeFailures()
+        return facts.writes()
+                .writeFailures()
                 .filter(failures -> (failures.proofs() > 0
                                 || failures.stalledSince().isPresent())
                         && failures.latest().startedAt().plus(MAX_PROOF_AGE).isAfter(facts.now()))
@@ -218,7 +219,7 @@ final class ActionabilityRules {
                         ? forProvenStorageFault(failures, facts)
                         : forStalledStorage(failures, facts))
                 .orElseGet(() -> Actionability.detectionOnly(
-                        facts.commitStall().equals(Optional.of(CommitStall.LOCK))
+                        facts.writes().commitStall().equals(Optional.of(CommitStall.LOCK))
                                 ? "A session holds a lock, which does not justify a failover"
                                 : "No write probe has proved a full or stalled disk. A session may hold a lock,"
                                         + " or a commit may be slow"));
@@ -273,9 +274,9 @@ final class ActionabilityRules {
             return Actionability.detectionOnly(
                     "A reachable primary is not replaced while ReplacePrimaryRefusingClientsSeconds is 0");
         }
-        String message =
-                "The primary has refused clients for " + Confirmation.formatSeconds(facts.clientRefusalDuration());
-        return facts.clientRefusalDuration().compareTo(requiredDuration) < 0
+        String message = "The primary has refused clients for "
+                + Confirmation.formatSeconds(facts.writes().clientRefusalDuration());
+        return facts.writes().clientRefusalDuration().compareTo(requiredDuration) < 0
                 ? Actionability.notYet(
                         message + "; " + Confirmation.formatSeconds(requiredDuration) + " are required",
                         nextEvaluationTime(facts))

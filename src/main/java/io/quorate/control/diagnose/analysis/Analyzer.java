@@ -61,13 +61,14 @@ public final class Analyzer {
                 if (!settings.skipsHealthyLeafServers() || needsDiagnosis(facts)) {
                     diagnose(facts)
                             .filter(Analyzer::hasFindings)
-                            .or(() -> facts.writeProbeObstacle()
+                            .or(() -> facts.writes()
+                                    .writeProbeObstacle()
                                     .map(error -> factsOnly(facts, "The write probe cannot run")))
-                            .or(() -> facts.hasRestartedIntact(topology.replicasOf(member.key()))
+                            .or(() -> facts.history().hasRestartedIntact(topology.replicasOf(member.key()))
                                     ? Optional.of(factsOnly(facts, "The server has restarted"))
                                     : Optional.empty())
                             .ifPresent(diagnoses::add);
-                } else if (facts.areCommitsBlocked()) {
+                } else if (facts.writes().areCommitsBlocked()) {
                     diagnoses.add(factsOnly(facts, "The server has no replicas"));
                 }
             }
@@ -97,12 +98,12 @@ public final class Analyzer {
                 || facts.replicaCounts().count() > 0
                 || (facts.wasWritableBeforeRestart() && facts.isMeantToBeWritable())
                 || facts.isFailingToConnect()
-                || facts.isOutOfConnections()
+                || facts.writes().isOutOfConnections()
                 || facts.isWritableReplica()
-                || facts.isApplierBlockedBySemiSync()
+                || facts.threads().isApplierBlockedBySemiSync()
                 || facts.replicationGap().isPresent()
-                || facts.isOneOfSeveralWritablePrimaries()
-                || facts.stallEvidence().isPresent();
+                || facts.history().isOneOfSeveralWritablePrimaries()
+                || facts.threads().stallEvidence().isPresent();
     }
 
     private static boolean hasFindings(Diagnosis diagnosis) {
@@ -209,8 +210,8 @@ public final class Analyzer {
     private static List<Evidence> evidence(Facts facts) {
         List<Evidence> evidence = new ArrayList<>();
         evidence.add(probeEvidence(facts));
-        facts.stallEvidence().ifPresent(evidence::add);
-        facts.writeFailures().map(WriteFailures::evidence).ifPresent(evidence::add);
+        facts.threads().stallEvidence().ifPresent(evidence::add);
+        facts.writes().writeFailures().map(WriteFailures::evidence).ifPresent(evidence::add);
         facts.replicaReports().forEach(replicaReport -> evidence.add(replicaReport.evidence(facts.key())));
         return evidence;
     }

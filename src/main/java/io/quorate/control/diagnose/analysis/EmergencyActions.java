@@ -47,7 +47,8 @@ final class EmergencyActions {
                                 probeSource(source, NORMAL_INTERVAL, "a replica cannot connect to the primary")))
                         .orElse(List.of());
             case STUCK_REPLICA ->
-                facts.isIoThreadStuck() && facts.storageStall().isEmpty()
+                facts.threads().isIoThreadStuck()
+                                && facts.threads().storageStall().isEmpty()
                         ? List.of(reconnectStuckReplica(facts))
                         : List.of();
             default ->

@@ -2,32 +2,23 @@ package io.quorate.control.diagnose.analysis;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.CommitStall;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LockWait;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecordEntry.WritableBeforeRestart;
-import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
 import io.quorate.model.SemiSync;
-import io.quorate.model.ServerImpairments;
-import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
-import io.quorate.model.WriteCheckResult;
-import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /**
  * Everything that the diagnosis rules know about one server: its probe results, its role, counts of its direct
@@ -37,11 +28,6 @@ import java.util.SortedMap;
  * depends on {@link #replicaReports()}.
  */
 public final class Facts {
-
-    private static final int MIN_FAILED_WRITE_PROBES = 2;
-    private static final Duration MIN_FULL_TABLES = Duration.ofMillis(2500);
-    /** A large commit or the lock of a backup delays the other commits for some seconds. */
-    private static final Duration MIN_COMMIT_STALL = LockWait.LONG_WAIT;
 
     private final Member member;
     private final Topology topology;
@@ -53,7 +39,7 @@ public final class Facts {
     private final Optional<ReplicationGap> replicationGap;
     private final ReplicaCounts replicaCounts;
     private final boolean isPrimary;
-    private final boolean areCommitsLocked;
+
     private final Optional<SourceFailure> failureTiming;
     private final List<ReplicaReport> replicaReports;
 
@@ -66,11 +52,11 @@ public final class Facts {
         this.now = now;
         this.isHung = isHung(member.observation());
         this.replicationGap =
-                hasDiverged() ? Optional.of(ReplicationGap.diverged()) : ReplicationGaps.of(member, topology);
+                history().hasDiverged() ? Optional.of(ReplicationGap.diverged()) : ReplicationGaps.of(member, topology);
         this.replicaCounts =
                 ReplicaCounts.of(member.key(), replicaMembers, this::isReplicaReachable, settings.reasonableLag(), now);
         this.isPrimary = hasNoSource() && (groupName().isEmpty() || isGroupPrimary());
-        this.areCommitsLocked = memory.blockedCommits().isBlockedLongerThan(member, settings.semiSyncLockThreshold());
+
         this.failureTiming = failingSince()
                 .map(since -> new SourceFailure(
                         member.observation(), since, replicaMembers, stallPolicy(topology), settings, memory));
@@ -268,62 +254,21 @@ public final class Facts {
                 && !isBinlogServer();
     }
 
-    /** The cluster's other writable primaries and co-primaries. */
-    public List<InstanceKey> otherWritablePrimaries() {
-        return memory.sourceHistory().writablePrimaries().otherThan(key());
-    }
-
-    boolean isOneOfSeveralWritablePrimaries() {
-        return isReachable() && memory.sourceHistory().writablePrimaries().isOneOfSeveralWritablePrimaries(key());
-    }
-
-    /**
-     * Whether the server at the primary's address was reinitialized, restored or replaced, and now lacks transactions
-     * that its replicas received from that address earlier.
-     */
-    boolean hasChangedIdentity() {
-        return isReachable()
-                && memory.sourceHistory().identities().changedPrimaries().contains(key());
-    }
-
     /** Transactions that the server lacks and will not get by replicating. */
     Optional<ReplicationGap> replicationGap() {
         return isReachable() && !isPrimary ? replicationGap : Optional.empty();
     }
 
-    /**
-     * Whether this replica holds transactions that the primary lost, and the cluster has since used the same GTIDs for
-     * other transactions. True only until the divergence is stored as a tag on the replica. From then on,
-     * {@link #replicationGap()} reports the divergence from that tag.
-     */
-    public boolean hasDiverged() {
-        return memory.sourceHistory().lostTransactionTracker().hasDiverged(key());
+    public WriteFacts writes() {
+        return new WriteFacts(this);
     }
 
-    /**
-     * The GTIDs that this primary lost and then assigned again to new transactions. Present only while no replica has
-     * received those new transactions.
-     */
-    public Optional<GtidSet> reusedGtids() {
-        return memory.sourceHistory().lostTransactionTracker().gtidsReusedBy(key());
+    public HistoryFacts history() {
+        return new HistoryFacts(this);
     }
 
-    /** The transactions that this replica holds, and that its primary has lost. */
-    public Optional<GtidSet> heldLostGtids() {
-        return memory.sourceHistory().lostTransactionTracker().lostGtidsOn(key());
-    }
-
-    /** The transactions that this primary has lost, for each replica that holds some. */
-    public SortedMap<InstanceKey, GtidSet> lostByHolder() {
-        return memory.sourceHistory().lostTransactionTracker().lostByHolder(key());
-    }
-
-    /** Whether the server has just restarted, with every transaction that these replicas of it had received. */
-    public boolean hasRestartedIntact(List<Member> replicas) {
-        return member.instance()
-                .filter(server ->
-                        memory.sourceHistory().lostTransactionTracker().isIntact(server, replicas))
-                .isPresent();
+    public ThreadFacts threads() {
+        return new ThreadFacts(this);
     }
 
     public int depth() {
@@ -334,105 +279,11 @@ public final class Facts {
         return member.instance().map(Instance::semiSync).orElse(SemiSync.NONE);
     }
 
-    /** Whether commits wait for more acknowledgements than the connected replicas can give. */
-    public boolean isShortOfSemiSyncReplicas() {
-        return semiSync().hasTooFewReplicas();
-    }
-
-    /** Whether two consecutive probes showed waiting commits, and no completed one. */
-    public boolean areCommitsBlocked() {
-        return memory.blockedCommits().isBlockedLongerThan(member, Duration.ZERO);
-    }
-
-    /** Whether commits have waited, and none has completed, for longer than the configured threshold. */
-    public boolean areCommitsLocked() {
-        return areCommitsLocked;
-    }
-
-    /**
-     * The server's consecutive failed write probes; empty if the latest write probe succeeded, or write probes are off.
-     */
-    Optional<WriteFailures> writeFailures() {
-        return memory.writeFailures(key()).filter(failures -> failures.latest().isFailure());
-    }
-
     /** Whether the declared guarantee keeps this primary from acknowledging a commit once its replicas are stopped. */
     boolean isLossless() {
         return settings.confirmation().durability().isLossless()
                 && Acknowledgers.of(member).filter(Acknowledgers::isGuaranteed).isPresent()
                 && StallPolicy.needsAcknowledgementFrom(topology, key(), Member::isLastCheckValid);
-    }
-
-    /** The error that keeps the write probe from testing this server. */
-    public Optional<String> writeProbeObstacle() {
-        return memory.writeFailures(key())
-                .map(WriteFailures::latest)
-                .filter(check -> check.result() == WriteCheckResult.Result.UNAVAILABLE)
-                .map(WriteCheckResult::message);
-    }
-
-    /** Whether writes have stalled, or write probes keep failing. */
-    public boolean isUnableToWrite() {
-        // A write probe that only waits says nothing about a server on which others commit.
-        return commitStall().isPresent()
-                || writeFailures()
-                        .filter(failures -> failures.attempts() >= MIN_FAILED_WRITE_PROBES
-                                && Duration.between(failures.since(), now).compareTo(MIN_COMMIT_STALL) >= 0
-                                && !failures.standstillDuration(member).isZero())
-                        .isPresent();
-    }
-
-    /** Why writes do not commit, once it is clear that this is more than a short wait or the clients' own errors. */
-    public Optional<CommitStall> commitStall() {
-        return writeFailures()
-                .filter(failures -> failures.proofs() >= MIN_FAILED_WRITE_PROBES)
-                .map(failures -> failures.latest().result() == WriteCheckResult.Result.BINARY_LOG_FULL
-                        ? CommitStall.DISK_FULL
-                        : CommitStall.TABLES_FULL)
-                .or(() ->
-                        member.instance().flatMap(BlockedCommitTracker::stallOf).filter(this::isOutage))
-                .or(() -> tableLockWait().filter(LockWait::isLong).map(wait -> CommitStall.LOCK));
-    }
-
-    private boolean isOutage(CommitStall stall) {
-        return switch (stall) {
-            case DISK_FULL -> true;
-            case TABLES_FULL -> commitWaitDuration().compareTo(MIN_FULL_TABLES) >= 0;
-            case BINARY_LOG, STORAGE, LOCK -> commitWaitDuration().compareTo(MIN_COMMIT_STALL) >= 0;
-            case INSERTS_FAIL -> false;
-        };
-    }
-
-    /** Writers that wait for a lock on a table or on the whole server. */
-    Optional<LockWait> tableLockWait() {
-        return impairments().lockWait().filter(wait -> !wait.isRowLock() && !isReadOnly());
-    }
-
-    /** For how long probes have shown waiting commits, and no completed one. */
-    public Duration commitWaitDuration() {
-        return memory.blockedCommits().waitDuration(member);
-    }
-
-    /**
-     * Whether the server has reached its connection limit. That is the case if the server refused this node's probe
-     * with "too many connections", admitted the probe only as an administrator, or reports that it has refused clients.
-     */
-    public boolean isOutOfConnections() {
-        return isReachable()
-                ? impairments().refusesClients()
-                : failure()
-                        .map(ProbeFailure::kind)
-                        .filter(kind -> kind == ProbeFailure.Kind.TOO_MANY_CONNECTIONS)
-                        .isPresent();
-    }
-
-    /** How long the server has refused clients because of too many connections. */
-    public Duration clientRefusalDuration() {
-        return memory.clientRefusalDuration(member);
-    }
-
-    private ServerImpairments impairments() {
-        return member.instance().map(Instance::impairments).orElse(ServerImpairments.NONE);
     }
 
     /** Whether the policy treats it as a failure if this primary is read-only. */
@@ -451,45 +302,6 @@ public final class Facts {
         return PrimaryRole.pendingRestore(member)
                 .flatMap(role -> member.instance().map(role::describeMissingSettings))
                 .orElse(List.of());
-    }
-
-    boolean isApplierBlockedBySemiSync() {
-        return isReachable()
-                && member.instance().filter(SemiSyncVerdict::blocksApplier).isPresent();
-    }
-
-    /** Whether a replication thread is stopped and neither thread has an error, as after {@code STOP REPLICA}. */
-    boolean isReplicationStoppedManually() {
-        return channelOf(member)
-                .filter(c -> c.ioThread() == ThreadState.STOPPED || c.sqlThread() == ThreadState.STOPPED)
-                .filter(c -> !c.ioError().isPresent() && !c.sqlError().isPresent())
-                .isPresent();
-    }
-
-    /** Evidence that the server is a replica with pending work that makes no progress. */
-    Optional<Evidence> stallEvidence() {
-        Duration duration = settings.stuckAfter();
-        return storageStall()
-                .map(stall -> new Evidence(
-                        key(), member.observation().lastChecked().orElse(now), "is stalled: " + stall.describe()))
-                .or(() -> isReachable() && !duration.isZero()
-                        ? memory.stallEvidence(member, duration)
-                        : Optional.empty());
-    }
-
-    /** Present if the server is a replica that its disk holds up. Unlike other stalls, this needs no time to be certain. */
-    public Optional<ReplicaStall> storageStall() {
-        return ReplicaStall.of(member).filter(ReplicaStall::isStorageFault);
-    }
-
-    /**
-     * For a replica that is known to be stuck, whether the I/O thread rather than the SQL thread is the cause. That is
-     * the case if the replica has applied everything that it received.
-     */
-    boolean isIoThreadStuck() {
-        return member.channel()
-                .filter(channel -> channel.isReplicating() && channel.isSqlThreadUpToDate())
-                .isPresent();
     }
 
     /** {@code gtid_mode}; empty on MariaDB. */

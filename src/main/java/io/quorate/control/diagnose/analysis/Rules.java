@@ -77,7 +77,7 @@ final class Rules {
     private static List<Rule> tooManyConnectionsRules() {
         return List.of(rule(TOO_MANY_CONNECTIONS)
                 .precedes(EnumSet.complementOf(EnumSet.of(TOO_MANY_CONNECTIONS)))
-                .when(f -> !f.isReachable() && f.isOutOfConnections())
+                .when(f -> !f.isReachable() && f.writes().isOutOfConnections())
                 .describe("The server is running but refuses connections: too many connections"));
     }
 
@@ -90,7 +90,7 @@ final class Rules {
                 rule(PRIMARY_IDENTITY_CHANGED)
                         .precedes(MULTIPLE_WRITABLE_PRIMARIES)
                         .precedes(SEMI_SYNC_CODES)
-                        .when(primary(Facts::hasChangedIdentity))
+                        .when(primary(f -> f.history().hasChangedIdentity()))
                         .describe(
                                 "The server at the primary's address lacks history that its replicas received from it; restore its"
                                         + " data, or replace it with force-master-failover"),
@@ -98,8 +98,8 @@ final class Rules {
                         .precedes(replicationCodes)
                         .precedes(PRIMARY_ROLE_NOT_RESTORED)
                         .when(Rules::shouldReportMultipleWritablePrimaries)
-                        .describe(f -> "The cluster has other writable primaries: " + f.otherWritablePrimaries()
-                                + "; set all but one read-only"),
+                        .describe(f -> "The cluster has other writable primaries: "
+                                + f.history().otherWritablePrimaries() + "; set all but one read-only"),
                 rule(WRITABLE_REPLICA)
                         .when(Facts::isWritableReplica)
                         .describe("A replica accepts writes: read_only is off"));
@@ -110,7 +110,7 @@ final class Rules {
      * connection limit, because it would hide the {@code RefusesClients} code, which can start a recovery.
      */
     private static boolean shouldReportMultipleWritablePrimaries(Facts f) {
-        return f.isOneOfSeveralWritablePrimaries() && !f.isOutOfConnections();
+        return f.history().isOneOfSeveralWritablePrimaries() && !f.writes().isOutOfConnections();
     }
 
     // ---- unreachable primaries
@@ -175,13 +175,14 @@ final class Rules {
         return List.of(
                 rule(LOCKED_SEMI_SYNC_PRIMARY)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(f -> f.areCommitsLocked() && !isOnlyReadOnly(f)))
+                        .when(primary(f -> f.writes().areCommitsLocked() && !isOnlyReadOnly(f)))
                         .describe(f ->
                                 "The primary's writes are locked: " + describeSemiSync(f) + ", and none completes"),
                 rule(LOCKED_SEMI_SYNC_PRIMARY_HYPOTHESIS)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(f -> !f.areCommitsLocked()
-                                && (f.isShortOfSemiSyncReplicas() || f.areCommitsBlocked())
+                        .when(primary(f -> !f.writes().areCommitsLocked()
+                                && (f.writes().isShortOfSemiSyncReplicas()
+                                        || f.writes().areCommitsBlocked())
                                 && !isOnlyReadOnly(f)))
                         .describe(f -> "The primary's writes may be locked: " + describeSemiSync(f)),
                 rule(PRIMARY_WITH_TOO_MANY_SEMI_SYNC_REPLICAS)
@@ -210,12 +211,14 @@ final class Rules {
                         .precedes(MULTIPLE_WRITABLE_PRIMARIES)
                         .precedes(REPLICAS_OF_PRIMARY_CODES)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(f -> f.isReachable() && f.isUnableToWrite()))
+                        .when(primary(f -> f.isReachable() && f.writes().isUnableToWrite()))
                         .describe(f -> "The primary is reachable, but does not commit writes"
-                                + f.commitStall()
+                                + f.writes()
+                                        .commitStall()
                                         .map(stall -> ": " + stall.describe())
                                         .orElse("")
-                                + f.tableLockWait()
+                                + f.writes()
+                                        .tableLockWait()
                                         .map(wait -> "; " + wait.describeHolders())
                                         .orElse("")),
                 rule(NO_WRITABLE_PRIMARY)
@@ -383,21 +386,22 @@ final class Rules {
                                 + f.replicationGap().orElseThrow().describe()),
                 rule(REFUSES_CLIENTS)
                         .precedes(WRITABLE_REPLICA)
-                        .when(outsideGroup(f -> f.isReachable() && f.isOutOfConnections()))
+                        .when(outsideGroup(f -> f.isReachable() && f.writes().isOutOfConnections()))
                         .describe("The server is reachable but has refused clients: too many connections"),
                 rule(STUCK_REPLICA)
                         .precedes(REFUSES_CLIENTS)
-                        .when(outsideGroup(f -> f.stallEvidence().isPresent()
-                                && !(f.isReplicationStoppedManually() && f.isWritableReplica())))
-                        .describe(f -> f.isReplicationStoppedManually()
+                        .when(outsideGroup(f -> f.threads().stallEvidence().isPresent()
+                                && !(f.threads().isReplicationStoppedManually() && f.isWritableReplica())))
+                        .describe(f -> f.threads().isReplicationStoppedManually()
                                 ? "A replica makes no progress: a replication thread was stopped"
                                 : "A replica makes no progress"
-                                        + f.storageStall()
+                                        + f.threads()
+                                                .storageStall()
                                                 .map(stall -> ": " + stall.describe())
                                                 .orElse("")),
                 rule(REPLICA_AWAITS_SEMI_SYNC)
                         .precedes(STUCK_REPLICA)
-                        .when(outsideGroup(Facts::isApplierBlockedBySemiSync))
+                        .when(outsideGroup(f -> f.threads().isApplierBlockedBySemiSync()))
                         .describe(f -> "A replica's applier waits for semi-sync acknowledgements: "
                                 + describeSemiSync(f) + "; run disable-semi-sync-master to unblock the applier"),
                 rule(FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY)
