@@ -272,6 +272,44 @@ class LayersTest {
         }
     }
 
+    /** An empty text would mean both "allowed" and "could not tell". The listed methods return a name, a value or a description. */
+    @Test
+    void noOptionalTextStandsForAVerdict() {
+        String texts = """
+                ApplierSettings.errorSkippingSetting ApplierSettings.relayLogDiscardReason
+                AssumptionWarnings.describeStoppedThread BinarySearch.firstSortKey BinlogCoordinates.previousFile
+                ClusterFilter.matchingEntry DataErrors.describe EventHandover.warning EventLog.nextFile
+                ForcedFailover.rehearsalNote IncompleteData.describeBinlogFilter IncompleteData.describeFilterBetween
+                IncompleteData.describeFilteredRows IncompleteData.describeMissingRows
+                IncompleteData.describeReplicationFilter IsolationFencing.missingNodeProblem IsolationFencing.problem
+                JobPreview.refusal JobRequest.parameter JobStep.argument LogComparison.difference LogFileNames.next
+                LogFileNames.previous LogFileNames.withNumberOffset MissingGrants.privilegeNamedIn
+                MissingGrants.replicaListPrivilege MoveChecks.sharedIdentity Privileges.missingFor
+                PromotionChanges.lastBinlogFile ProxyDefinition.option PseudoGtidPattern.sortKey
+                RecoveryKindRule.matchingFilterEntry RecoveryRecord.requestedKindLabel
+                RelayLogLossCheck.actionThatDeletesRelayLogs RelocationAttempts.reasonNotMovable
+                Result.blockedCommitsError SameServerIdCheck.firstFileToSearch ServerGrant.nameOn
+                ServerSettings.settingThatRejectsWrites ServerSettings.value ServerVerdict.detect
+                ServerVerdict.detectFilter ServerVerdict.detectInProbe ServerVerdict.when SettingRule.wrongValue
+                StartReplica.unreachableSource StepProgress.result SurvivalForecast.remedyForLostReplicas
+                TakeoverCommand.planId Verdict.objection
+                """;
+        assertThat(classes.stream()
+                        .filter(type -> type.getName().matches("io\\.quorate\\.(model|control\\.act)\\..*"))
+                        .flatMap(type -> type.getMethods().stream())
+                        .filter(method ->
+                                method.getReturnType().getName().equals("java.util.Optional<java.lang.String>"))
+                        // A record's accessor returns data.
+                        .filter(method -> !method.getOwner().isRecord()
+                                || method.getOwner()
+                                        .tryGetField(method.getName())
+                                        .isEmpty())
+                        .map(method -> method.getOwner().getSimpleName() + "." + method.getName()))
+                .as("a rule returns a Verdict; list any other method here")
+                .isNotEmpty()
+                .isSubsetOf(texts.strip().split("\\s+"));
+    }
+
     @Test
     void everyKindOfEntryHasATag() {
         assertThat(classes.get(RecordEntry.class).getAllSubclasses())

@@ -3,6 +3,7 @@ package io.quorate.model;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The answer of a safety rule. Only {@link Allowed} lets the work go on. A reason is for people, and no decision reads it. */
 public sealed interface Verdict {
@@ -33,6 +34,11 @@ public sealed interface Verdict {
 
     static Verdict unknown(String reason) {
         return new Unknown(reason);
+    }
+
+    /** The first objection. Later rules of a lazy stream are not asked. */
+    static Verdict all(Stream<Verdict> verdicts) {
+        return verdicts.filter(verdict -> !verdict.isAllowed()).findFirst().orElseGet(Verdict::allowed);
     }
 
     default boolean isAllowed() {

@@ -79,7 +79,7 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
         SortedMap<String, String> validatedSettings = new TreeMap<>();
         settings.forEach((name, text) -> {
             if (!text.isBlank()) {
-                configuredPolicy.validationError(name, text.strip()).ifPresent(reason -> {
+                configuredPolicy.checkOverride(name, text.strip()).objection().ifPresent(reason -> {
                     throw new Rejected(ProblemCode.INVALID_BODY, reason);
                 });
             }

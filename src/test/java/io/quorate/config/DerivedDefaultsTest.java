@@ -92,7 +92,8 @@ class DerivedDefaultsTest {
 
         Configuration withoutProbe = files.loadValid(json("'WriteProbeSeconds': 0"));
         assertThat(new ConfiguredPolicy(withoutProbe, withoutProbe.explicitKeyNames(), "")
-                        .validationError("replaceUnwritablePrimary", "true"))
+                        .checkOverride("replaceUnwritablePrimary", "true")
+                        .objection())
                 .isPresent();
     }
 

@@ -52,8 +52,8 @@ class WorkRightsTest {
 
     private boolean mayOperate(Authentication authentication, String principal, String host) {
         return new CurrentRights(() -> authentication, new UnixGroups(etc), node.readModel, node.ports.clock())
-                .denialOnClusterOf(principal, key(host))
-                .isEmpty();
+                .mayOperateOnClusterOf(principal, key(host))
+                .isAllowed();
     }
 
     private boolean mayOperate(SampleUsers users, String principal, String host) {

@@ -177,7 +177,10 @@ class LateStatementTest {
                     .run(OperationRequest.of(new SwitchReadOnly(sim.key("db1"), /* readOnly= */ true), "dba"))
                     .toCompletableFuture());
 
-            assertThat(((OperationReport.FinishedRun) report).report().guardRejection())
+            assertThat(((OperationReport.FinishedRun) report)
+                            .report()
+                            .mayContinue()
+                            .objection())
                     .isPresent();
             sim.sleep(DELAY);
             assertThat(sim.server("db1").isWritable()).isTrue();

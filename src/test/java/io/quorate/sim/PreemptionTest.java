@@ -327,7 +327,10 @@ class PreemptionTest {
                     .run(OperationRequest.of(new StopReplicaNicely(sim.key("db3"), SLOW_HOOK), "ann"))
                     .toCompletableFuture());
 
-            assertThat(((OperationReport.FinishedRun) report).report().guardRejection())
+            assertThat(((OperationReport.FinishedRun) report)
+                            .report()
+                            .mayContinue()
+                            .objection())
                     .isPresent();
             assertThat(sim.awaitRecovery().successor()).isPresent();
         });

@@ -128,6 +128,7 @@ final class DurabilityFindings {
                                 || (semiSync.waitingCommits() > 0
                                         && diagnosis
                                                         .facts()
+                                                        .writes()
                                                         .commitWaitDuration()
                                                         .compareTo(LONG_WAIT)
                                                 >= 0));
@@ -252,7 +253,8 @@ final class DurabilityFindings {
         return cluster.directReplicas().stream()
                 .flatMap(replica -> cluster
                         .choice()
-                        .unsuitability(replica)
+                        .mayAcknowledge(replica)
+                        .objection()
                         .map(reason -> "; " + replica.key() + " cannot acknowledge, because " + reason)
                         .stream())
                 .findFirst()

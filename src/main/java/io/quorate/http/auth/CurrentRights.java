@@ -3,6 +3,7 @@ package io.quorate.http.auth;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.http.Authentication;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.users.ApiToken;
 import io.quorate.model.users.NamedUser;
 import io.quorate.model.users.Permissions;
@@ -20,33 +21,33 @@ public record CurrentRights(
         implements RightsCheck {
 
     @Override
-    public Optional<String> denialOnClusterOf(String principal, InstanceKey server) {
+    public Verdict mayOperateOnClusterOf(String principal, InstanceKey server) {
         Authentication current = authentication.get();
         if (principal.equals(Principal.QUORATE) || current.method() == Authentication.Method.NONE) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         return Principal.parse(principal)
-                .map(caller -> denial(current, caller, server))
-                .orElseGet(() -> Optional.of("the record of who ordered the work cannot be read"));
+                .map(caller -> check(current, caller, server))
+                .orElseGet(() -> Verdict.unknown("the record of who ordered the work cannot be read"));
     }
 
-    private Optional<String> denial(Authentication current, Principal caller, InstanceKey server) {
+    private Verdict check(Authentication current, Principal caller, InstanceKey server) {
         if (caller instanceof Principal.Token used) {
             ApiToken token =
                     readModel.state().registrations().userState().apiTokens().get(used.id());
             if (token == null || !token.isValidAt(clock.instant())) {
-                return Optional.of("the API token " + used.id() + " was revoked or has expired");
+                return Verdict.refused("the API token " + used.id() + " was revoked or has expired");
             }
-            return lackOfRole(
+            return checkRole(
                     "the API token " + token.id() + " of " + token.owner().name(),
                     current.users().permissionsOf(token.owner()).limitedTo(token.grant()),
                     server);
         }
         if (caller instanceof Principal.User named && current.hasNamedUsers()) {
-            return lackOfRole("the user " + named.user().name(), current.users().permissionsOf(named.user()), server);
+            return checkRole("the user " + named.user().name(), current.users().permissionsOf(named.user()), server);
         }
         String name = caller instanceof Principal.User named ? named.user().name() : ((Principal.Name) caller).name();
-        return lackOfRole(
+        return checkRole(
                 name.isEmpty() ? "an anonymous caller" : "the user " + name, permissionsOf(current, name), server);
     }
 
@@ -64,13 +65,13 @@ public record CurrentRights(
         };
     }
 
-    private Optional<String> lackOfRole(String subject, Permissions permissions, InstanceKey server) {
+    private Verdict checkRole(String subject, Permissions permissions, InstanceKey server) {
         Optional<String> alias = Authorizer.aliasOf(readModel.view(), server);
         boolean isOperator = alias.map(name -> permissions.hasOnCluster(Role.OPERATOR, name))
                 .orElseGet(() -> permissions.hasOnAllClusters(Role.OPERATOR));
         return isOperator
-                ? Optional.empty()
-                : Optional.of(subject + " no longer has the role operator on "
+                ? Verdict.allowed()
+                : Verdict.refused(subject + " no longer has the role operator on "
                         + alias.map(name -> "the cluster " + name).orElse("the cluster of " + server));
     }
 }

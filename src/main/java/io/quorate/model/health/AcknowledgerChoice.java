@@ -8,11 +8,11 @@ import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicaStall;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -96,52 +96,55 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
     /** Whether the replica is known to be in another data center than the primary. */
     public boolean isRemote(Member replica) {
         return replica.instance()
-                .filter(server -> dataCenterProblem(primary, server).isEmpty())
+                .filter(server -> checkDataCenter(primary, server).isAllowed())
                 .isPresent();
     }
 
     public boolean isSuitable(Member replica) {
         // The policy is much cheaper to check than the verdict.
-        return replica.instance()
-                        .flatMap(server -> policyObjection(policy, primary, server))
-                        .isEmpty()
-                && unsuitability(replica).isEmpty();
+        return checkPolicy(replica).isAllowed() && mayAcknowledge(replica).isAllowed();
     }
 
     /**
-     * Why the server must not acknowledge, as a clause about it; empty if it may. Does not depend on the
+     * Whether the server may acknowledge. A reason is a clause about it. Does not depend on the
      * server's current source, or on whether it is running.
      */
-    public Optional<String> unsuitability(Member replica) {
+    public Verdict mayAcknowledge(Member replica) {
         List<ServerVerdict.Reason> obstacles = verdict(replica).obstacles(Use.ACKNOWLEDGE);
         return obstacles.isEmpty()
-                ? replica.instance().flatMap(server -> policyObjection(policy, primary, server))
-                : Optional.of(obstacles.get(0).text());
+                ? checkPolicy(replica)
+                : Verdict.refused(obstacles.get(0).text());
+    }
+
+    private Verdict checkPolicy(Member replica) {
+        return replica.instance()
+                .map(server -> checkPolicy(policy, primary, server))
+                .orElseGet(() -> Verdict.unknown("it has never been probed"));
     }
 
     private ServerVerdict verdict(Member replica) {
         return ServerVerdict.of(replica, topology);
     }
 
-    /** Why the policy does not let the server acknowledge this primary's commits, however healthy the server is. */
-    public static Optional<String> policyObjection(DurabilityPolicy policy, Instance primary, Instance server) {
+    /** Whether the policy lets the server acknowledge this primary's commits, however healthy the server is. */
+    public static Verdict checkPolicy(DurabilityPolicy policy, Instance primary, Instance server) {
         // A priority on the primary shows that DetectSemiSyncEnforcedQuery is in use.
         if (primary.semiSync().priority() > 0 && server.semiSync().priority() <= 0) {
-            return Optional.of("it has the semi-sync priority 0");
+            return Verdict.refused("it has the semi-sync priority 0");
         }
         return policy.mode() == DurabilityPolicy.Mode.LOSSLESS_CROSS_DC
-                ? dataCenterProblem(primary, server)
-                : Optional.empty();
+                ? checkDataCenter(primary, server)
+                : Verdict.allowed();
     }
 
-    private static Optional<String> dataCenterProblem(Instance primary, Instance replica) {
+    private static Verdict checkDataCenter(Instance primary, Instance replica) {
         String primaryDataCenter = primary.location().dataCenter();
         String dataCenter = replica.location().dataCenter();
         if (dataCenter.isEmpty() || primaryDataCenter.isEmpty()) {
-            return Optional.of("it is not known to be in another data center");
+            return Verdict.unknown("it is not known to be in another data center");
         }
         return dataCenter.equals(primaryDataCenter)
-                ? Optional.of("it is in the primary's data center")
-                : Optional.empty();
+                ? Verdict.refused("it is in the primary's data center")
+                : Verdict.allowed();
     }
 }

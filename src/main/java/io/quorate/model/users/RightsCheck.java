@@ -1,19 +1,19 @@
 package io.quorate.model.users;
 
 import io.quorate.model.InstanceKey;
-import java.util.Optional;
+import io.quorate.model.Verdict;
 
 /** Checks, when work runs, that the caller who ordered it may still do so. Called on any thread. */
 @FunctionalInterface
 public interface RightsCheck {
 
     /** Permits all work. */
-    RightsCheck NONE = (principal, server) -> Optional.empty();
+    RightsCheck NONE = (principal, server) -> Verdict.allowed();
 
     /**
-     * Why the principal may no longer operate on the server's cluster, as a clause; empty if the principal may.
+     * Whether the principal may still operate on the server's cluster. A reason is a clause.
      *
      * @param principal a value of {@link Principal#toText}, or {@link Principal#QUORATE}
      */
-    Optional<String> denialOnClusterOf(String principal, InstanceKey server);
+    Verdict mayOperateOnClusterOf(String principal, InstanceKey server);
 }

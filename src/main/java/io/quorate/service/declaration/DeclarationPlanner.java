@@ -182,7 +182,7 @@ final class DeclarationPlanner {
             return Optional.of("'" + name + "' is '" + text + "', which some YAML tools read as an octal number;"
                     + " remove the leading zero");
         }
-        return clusters.configuredPolicy().validationError(name, text);
+        return clusters.configuredPolicy().checkOverride(name, text).objection();
     }
 
     private void planRule(InstanceKey key, Server server) {

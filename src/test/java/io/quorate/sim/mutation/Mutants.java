@@ -56,7 +56,7 @@ public final class Mutants {
                     "A failover ignores that the primary came back",
                     Invariant.HEALTHY_PRIMARY_KEPT,
                     30,
-                    new Patch(FAILED_PRIMARY, "return Optional.of(evidence);", "return Optional.empty();")),
+                    new Patch(FAILED_PRIMARY, "return Verdict.refused(evidence);", "return Verdict.allowed();")),
             new Mutant(
                     "An aborted failover does not restart replication on the replicas",
                     Invariant.CONVERGENCE,

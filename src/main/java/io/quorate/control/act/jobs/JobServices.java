@@ -62,9 +62,7 @@ public record JobServices(
 
     /** Whether the job's sender may order work on the cluster. */
     Verdict checkRights(Job job, ClusterSnapshot cluster) {
-        return rights.denialOnClusterOf(job.principal(), cluster.primary().key())
-                .map(Verdict::refused)
-                .orElseGet(Verdict::allowed);
+        return rights.mayOperateOnClusterOf(job.principal(), cluster.primary().key());
     }
 
     RecoveryOutcome takeOver(ClusterView cluster, TakeoverRequest request, boolean isDryRun) {

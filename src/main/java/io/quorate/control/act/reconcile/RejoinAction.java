@@ -4,7 +4,6 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
-import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
@@ -172,7 +171,7 @@ final class RejoinAction {
     /** Falls back to a copy, which the erasure gate admits only with the proof that the rewind needs. */
     private void rewind() {
         OperationReport report = runOperation(new Rewind(key, status.primary(), /* isAutomatic= */ true));
-        String obstacle = obstacleToRewind(report).orElse(null);
+        String obstacle = finalRefusalOfRewind(report).map(Refusal::reason).orElse(null);
         if (obstacle == null || !mayRewind()) {
             handleReport(report);
             return;
@@ -184,11 +183,9 @@ final class RejoinAction {
     }
 
     /** Why the errant transactions stay. Empty if the rewind has changed rows, or if another attempt may succeed. */
-    private Optional<String> obstacleToRewind(OperationReport report) {
+    private Optional<Refusal> finalRefusalOfRewind(OperationReport report) {
         if (report instanceof OperationReport.Refused refused) {
-            return Optional.of(refused.refusal())
-                    .filter(refusal -> refusal.code() == RefusalCode.ERRANT_TRANSACTIONS)
-                    .map(Refusal::reason);
+            return Optional.of(refused.refusal()).filter(refusal -> refusal.code() == RefusalCode.ERRANT_TRANSACTIONS);
         }
         boolean isLastAttempt =
                 attempts.failuresByRecoveryUid.getOrDefault(status.recoveryUid(), 0) >= MAX_ATTEMPTS - 1;
@@ -199,7 +196,7 @@ final class RejoinAction {
         return ended.report().failures().stream()
                 .flatMap(server -> server.failure().stream())
                 .filter(step -> step.step() instanceof RewindStep.UndoErrant)
-                .map(StepReport::describe)
+                .map(step -> Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, step.describe()))
                 .findFirst();
     }
 
@@ -281,7 +278,7 @@ final class RejoinAction {
             storeOutcome(List.of(), Optional.of("internal error; see the log file"));
         } else if (mayRepeat(ended)) {
             LOG.info("The rejoin of {} has failed, and is repeated: {}", key, String.join("; ", ended.errors()));
-        } else if (ended.report().guardRejection().isEmpty()) {
+        } else if (ended.report().mayContinue().isAllowed()) {
             List<RecordSteps.Step> steps = ended.report().all().stream()
                     .flatMap(server -> server.steps().stream())
                     .map(step -> new RecordSteps.Step(step.startedAt(), step.describe()))
@@ -292,7 +289,7 @@ final class RejoinAction {
 
     /** Counts the attempt. A copy is never repeated here, and neither is a rejoin whose checks have failed. */
     private boolean mayRepeat(OperationReport.FinishedRun ended) {
-        boolean hasFailedStatement = ended.report().guardRejection().isEmpty()
+        boolean hasFailedStatement = ended.report().mayContinue().isAllowed()
                 && ended.report().failures().stream()
                         .flatMap(server -> server.failure().stream())
                         .anyMatch(step -> step.outcome().isEffectUnknown()

@@ -16,6 +16,7 @@ import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.RepairProgress.State;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -50,9 +51,8 @@ final class ReplicationRepairAction {
     Duration attempt(ServerRepair.RepairReplication repair) {
         ReplicaRepair operation = repair.operation();
         RepairProgress before = repair.progress();
-        Optional<String> reasonToWait = findLock();
-        if (reasonToWait.isPresent()) {
-            store(before.with(State.WAITING, reasonToWait.get()));
+        if (checkNoLock() instanceof Verdict.Objection lock) {
+            store(before.with(State.WAITING, lock.reason()));
             return repair.retryDelay();
         }
         boolean isRepoint = operation.discardsRelayLogs();
@@ -84,13 +84,17 @@ final class ReplicationRepairAction {
     }
 
     /** Backup tools hold such locks. MySQL 5.7 shows none by default, and MariaDB only those that block commits. */
-    private Optional<String> findLock() {
+    private Verdict checkNoLock() {
         try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
             // An SQL thread that waits may be waiting for a backup's lock, so every blockage counts.
-            return gateway.clients().findBlockage(/* hasBacklog= */ false).map(Blockage::describe);
+            return gateway.clients()
+                    .findBlockage(/* hasBacklog= */ false)
+                    .map(Blockage::describe)
+                    .map(Verdict::refused)
+                    .orElseGet(Verdict::allowed);
         } catch (ServerException e) {
             LOG.warn("Cannot look for a running backup on {}: {}", key, e.getMessage());
-            return Optional.of("its locks cannot be read");
+            return Verdict.unknown("its locks cannot be read");
         }
     }
 

@@ -9,6 +9,7 @@ import io.quorate.config.keys.TopologyKeys;
 import io.quorate.config.keys.Values;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.analysis.AnalysisSettings;
+import io.quorate.model.Verdict;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -143,11 +144,11 @@ public final class ConfiguredPolicy {
                 .toList();
     }
 
-    /** Why a cluster cannot have this override; empty if it can. */
-    public Optional<String> validationError(String label, String value) {
+    /** Whether a cluster may have this override. */
+    public Verdict checkOverride(String label, String value) {
         Optional<Setting> setting = Setting.byLabel(label);
         if (setting.isEmpty()) {
-            return Optional.of("there is no setting '" + label + "'; the valid settings are "
+            return Verdict.refused("there is no setting '" + label + "'; the valid settings are "
                     + Setting.ALL.stream().map(Setting::label).collect(Collectors.joining(", ")));
         }
         String messagePrefix = "'" + label + "' is '" + value + "'";
@@ -155,11 +156,11 @@ public final class ConfiguredPolicy {
         if (values.get(key) instanceof Map<?, ?> namedSets && !namedSets.containsKey(value)) {
             String names =
                     namedSets.keySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
-            return Optional.of(messagePrefix + "; " + key + " in the configuration of this node defines "
+            return Verdict.refused(messagePrefix + "; " + key + " in the configuration of this node defines "
                     + (names.isEmpty() ? "no set" : names));
         }
         if (setting.get().parse(value).isEmpty()) {
-            return Optional.of(messagePrefix
+            return Verdict.refused(messagePrefix
                     + RetiredWords.advice(key, value)
                             .orElse("; expected " + setting.get().expectation()));
         }
@@ -168,13 +169,14 @@ public final class ConfiguredPolicy {
         if (key.equals(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE)
                 && Boolean.parseBoolean(value)
                 && forCluster(Map.of(label, value)).values().get(TopologyKeys.WRITE_PROBE_SECONDS) == 0) {
-            return Optional.of(messagePrefix + ", but WriteProbeSeconds is 0 in the configuration of this node. Without"
-                    + " the write probe, nothing can prove that a primary cannot write");
+            return Verdict.refused(
+                    messagePrefix + ", but WriteProbeSeconds is 0 in the configuration of this node. Without"
+                            + " the write probe, nothing can prove that a primary cannot write");
         }
         return limitsLag && values.get(ClassificationKeys.REPLICATION_LAG_QUERY).isEmpty()
-                ? Optional.of(
+                ? Verdict.refused(
                         messagePrefix + ", but ReplicationLagQuery is empty in the configuration of this node. Without"
                                 + " it, lag is unknown once the source is dead, and no replica would be promoted")
-                : Optional.empty();
+                : Verdict.allowed();
     }
 }

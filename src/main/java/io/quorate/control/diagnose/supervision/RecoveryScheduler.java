@@ -18,6 +18,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.nodes.Tally;
 import java.time.Duration;
 import java.time.Instant;
@@ -207,7 +208,7 @@ final class RecoveryScheduler {
         // If the recovery is switched off, the failure is only announced, as if no recovery existed for it.
         Optional<RecoveryKind> kind = requestedKind
                 .map(k -> startRule(k, failure, topology, now))
-                .filter(rule -> rule.rejectionReason().isEmpty() && !rule.isObserveOnly())
+                .filter(rule -> rule.mayStart().isAllowed() && !rule.isObserveOnly())
                 .map(RecoveryKindRule::kind);
         boolean isAnnounced =
                 history().activeDetection(key, kind.isPresent(), now).isPresent();
@@ -303,10 +304,9 @@ final class RecoveryScheduler {
     private boolean shouldWaitForFreshProbes(
             FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
         ClusterPolicy policy = services.policy(topology.name());
-        boolean hasNoSettingToChange = RecoveryKindRule.of(kind, policy.recovery())
-                        .rejectionReason()
-                        .isEmpty()
-                && startRule(kind, failure, topology, now).rejectionReason().isPresent();
+        boolean hasNoSettingToChange =
+                RecoveryKindRule.of(kind, policy.recovery()).mayStart().isAllowed()
+                        && !startRule(kind, failure, topology, now).mayStart().isAllowed();
         if (!hasNoSettingToChange) {
             noSettingToChangeSince.remove(failure.key());
             return false;
@@ -317,8 +317,8 @@ final class RecoveryScheduler {
 
     private boolean passesGate(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
         RecoveryGate.GateState gateState = gateState();
-        RecoveryGate.Decision decision = evaluateGate(failure, kind, topology, gateState, now);
-        decision.rejectionReason().ifPresent(blockReason -> reportBlockReason(failure, kind, blockReason, now));
+        Verdict decision = evaluateGate(failure, kind, topology, gateState, now);
+        decision.objection().ifPresent(blockReason -> reportBlockReason(failure, kind, blockReason, now));
         if (decision.isAllowed()) {
             blockReasons.remove(failure.key());
         } else if (!kind.replacesPrimary()) {
@@ -342,7 +342,7 @@ final class RecoveryScheduler {
                 services.recovery().log().state()::intentOf);
     }
 
-    private RecoveryGate.Decision evaluateGate(
+    private Verdict evaluateGate(
             FailureSummary failure,
             RecoveryKind kind,
             Topology topology,

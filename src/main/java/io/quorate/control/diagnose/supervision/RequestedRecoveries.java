@@ -91,9 +91,9 @@ final class RequestedRecoveries {
     private Verdict clearTheWay(RecoverCommand command, Diagnosis diagnosis, Topology topology) {
         InstanceKey key = diagnosis.key();
         Optional<RecoveryKind> kind = diagnosis.code().recovery();
-        Optional<String> obstacle = kind.flatMap(k -> runner.cancelAndFindObstacle(key, topology.name(), k));
-        if (obstacle.isPresent()) {
-            return Verdict.refused(obstacle.get());
+        if (kind.isPresent()
+                && runner.cancelAndCheckIdle(key, topology.name(), kind.get()) instanceof Verdict.Objection obstacle) {
+            return obstacle;
         }
         // Automatic attempts that are refused can follow each other closely, and only a named successor ends them.
         if (command.candidate().isPresent() && kind.isPresent() && runner.isBusy(key, kind)) {

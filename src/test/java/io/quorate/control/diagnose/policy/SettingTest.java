@@ -116,10 +116,12 @@ class SettingTest {
         assertThat(RecoveryKindRule.of(
                                 RecoveryKind.WRITABILITY,
                                 enabledGlobally.forCluster(Map.of()).recovery())
-                        .rejectionReason())
+                        .mayStart()
+                        .objection())
                 .isEmpty();
         assertThat(RecoveryKindRule.of(RecoveryKind.WRITABILITY, overriddenPolicy.recovery())
-                        .rejectionReason())
+                        .mayStart()
+                        .objection())
                 .contains("recovery of a read-only primary is disabled; openReadOnlyPrimary of the"
                         + " cluster's policy enables it");
         assertThat(overriddenPolicy.analysis().recoversReadOnlyPrimary()).isFalse();
@@ -147,7 +149,10 @@ class SettingTest {
                         .values()
                         .get(RecoveryKeys.AUTOMATIC_REJOIN))
                 .isEqualTo("rebuild");
-        assertThat(ConfiguredPolicy.DEFAULT.validationError("onReturn", "clone").orElseThrow())
+        assertThat(ConfiguredPolicy.DEFAULT
+                        .checkOverride("onReturn", "clone")
+                        .objection()
+                        .orElseThrow())
                 .contains("rebuild");
     }
 
@@ -188,13 +193,18 @@ class SettingTest {
     void aLagLimitRequiresALagQuery() {
         ConfiguredPolicy policyWithoutLagQuery = ConfiguredPolicy.DEFAULT;
         assertThat(policyWithoutLagQuery
-                        .validationError("promotionLagLimitMinutes", "60")
+                        .checkOverride("promotionLagLimitMinutes", "60")
+                        .objection()
                         .orElseThrow())
                 .startsWith("'promotionLagLimitMinutes' is '60', but ReplicationLagQuery is empty");
-        assertThat(policyWithoutLagQuery.validationError("promotionLagLimitMinutes", "0"))
+        assertThat(policyWithoutLagQuery
+                        .checkOverride("promotionLagLimitMinutes", "0")
+                        .objection())
                 .isEmpty();
         ConfiguredPolicy policyWithLagQuery = configuredWith(ClassificationKeys.REPLICATION_LAG_QUERY, "select 1");
-        assertThat(policyWithLagQuery.validationError("promotionLagLimitMinutes", "60"))
+        assertThat(policyWithLagQuery
+                        .checkOverride("promotionLagLimitMinutes", "60")
+                        .objection())
                 .isEmpty();
     }
 

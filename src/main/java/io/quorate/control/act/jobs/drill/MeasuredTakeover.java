@@ -111,12 +111,12 @@ final class MeasuredTakeover {
                 : StepResult.done(result.describe());
     }
 
-    /** False without the leader's lease, and once a failover has promoted a third server. */
+    /** False without the leader's lease, while the primary is unknown, and once a failover has promoted a third server. */
     private boolean mayWrite() {
         return context.guard().allows()
                 && currentPrimary()
-                        .filter(primary -> !primary.equals(from) && !primary.equals(to))
-                        .isEmpty();
+                        .filter(primary -> primary.equals(from) || primary.equals(to))
+                        .isPresent();
     }
 
     private Optional<InstanceKey> currentPrimary() {

@@ -14,6 +14,7 @@ import io.quorate.control.act.operations.executor.StepOutcome;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -148,10 +149,9 @@ final class RestartStep {
     /** The hook runs on its own thread, because the server can come back writable long before the hook ends. */
     private void runHook(String hookSet, Request request, Deadline deadline) throws StepFailed {
         context.checkNotInterrupted();
-        Optional<String> obstacle = servers.guardOf(key).check().objection();
-        if (obstacle.isPresent()) {
-            context.record(obstacle.get(), RestartProgress.HOOK_ENDED);
-            throw new StepFailed(obstacle.get());
+        if (servers.guardOf(key).check() instanceof Verdict.Objection obstacle) {
+            context.record(obstacle.reason(), RestartProgress.HOOK_ENDED);
+            throw new StepFailed(obstacle.reason());
         }
         ServerRestart restart = new ServerRestart(
                 request.id(),

@@ -26,6 +26,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.ClaimPriority;
 import java.time.Duration;
 import java.util.List;
@@ -83,9 +84,9 @@ final class Servers implements AutoCloseable {
             report = new PlanExecutor(writers, services.tasks())
                     .run(plan, context.guard().and(guard), step -> {});
         }
-        if (report.guardRejection().isPresent()) {
+        if (report.mayContinue() instanceof Verdict.Objection objection) {
             context.checkNotInterrupted();
-            throw new StepFailed(report.guardRejection().get());
+            throw new StepFailed(objection.reason());
         }
         return report.abortingFailure()
                 .flatMap(ServerStepsReport::failure)

@@ -63,7 +63,7 @@ public final class PlanExecutor {
         List<ServerSteps> remainingSteps = plan.finallySteps().stream()
                 .filter(steps -> !haveAllStepsSucceeded(steps, report))
                 .toList();
-        if (remainingSteps.isEmpty() || report.guardRejection().isPresent()) {
+        if (remainingSteps.isEmpty() || !report.mayContinue().isAllowed()) {
             return report;
         }
         List<ServerStepsReport> finallyReports =

@@ -3,6 +3,7 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -63,17 +64,17 @@ public record PlanReport(
     }
 
     private static boolean abortsPlan(ServerStepsReport report) {
-        boolean isRejectedByGuard =
-                report.failure().flatMap(f -> f.outcome().interruption()).isPresent();
+        boolean isRejectedByGuard = report.failure()
+                .filter(f -> !f.outcome().mayContinue().isAllowed())
+                .isPresent();
         return isRejectedByGuard || report.serverSteps().failurePolicy() == FailurePolicy.ABORT;
     }
 
-    /** Returns why the {@link StepGuard} stopped the plan; empty if it did not. */
-    public Optional<String> guardRejection() {
-        return servers.stream()
+    /** Objects if the {@link StepGuard} stopped the plan, or the node lost its lease during a step. */
+    public Verdict mayContinue() {
+        return Verdict.all(servers.stream()
                 .flatMap(s -> s.failure().stream())
-                .flatMap(f -> f.outcome().interruption().stream())
-                .findFirst();
+                .map(f -> f.outcome().mayContinue()));
     }
 
     /** Whether no failure aborted the plan. Steps whose failure policy lets the plan continue may have failed. */

@@ -8,12 +8,12 @@ import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -132,15 +132,11 @@ final class ServerStepsRun {
 
     private StepReport runStep(Step step) {
         Instant startedAt = tasks.instant();
-        Optional<String> rejectionReason = step.changesServer() ? rejectionReason() : Optional.empty();
-        StepOutcome outcome = rejectionReason.isPresent()
-                ? new StepOutcome.RejectedByGuard(rejectionReason.get())
+        Verdict verdict = step.changesServer() ? context.guard().awaitDecision(tasks) : Verdict.allowed();
+        StepOutcome outcome = verdict instanceof Verdict.Objection objection
+                ? new StepOutcome.RejectedByGuard(objection.reason())
                 : call(step, context.writers().to(step.key()));
         return new StepReport(step, startedAt, Duration.between(startedAt, tasks.instant()), outcome);
-    }
-
-    private Optional<String> rejectionReason() {
-        return context.guard().awaitDecision(tasks).objection();
     }
 
     private StepOutcome call(Step step, ServerWriter connection) {
@@ -159,15 +155,13 @@ final class ServerStepsRun {
                     ? new StepOutcome.RejectedByGuard(failure.reason())
                     : new StepOutcome.Failed(failure.reason(), /* isEffectUnknown= */ false);
         } catch (ServerException e) {
-            Optional<String> rejection =
-                    e.isNotAdmitted() ? context.guard().check().objection() : Optional.empty();
-            if (rejection.isPresent()) {
-                return new StepOutcome.RejectedByGuard(rejection.get());
+            if (e.isNotAdmitted() && context.guard().check() instanceof Verdict.Objection objection) {
+                return new StepOutcome.RejectedByGuard(objection.reason());
             }
             return new StepOutcome.Failed(
                     String.valueOf(e.getMessage()),
                     step.changesServer() && mayHaveTakenEffect(e),
-                    e.isChangeUnconfirmed() ? context.writers().leaseLoss() : Optional.empty());
+                    e.isChangeUnconfirmed() ? context.writers().checkLease() : Verdict.allowed());
         }
     }
 
@@ -206,14 +200,17 @@ final class ServerStepsRun {
     }
 
     private boolean mayRepeat(Step step, int attempt, ServerWriter connection) {
+        if (attempt >= MAX_ATTEMPTS || !StepEffects.isRepeatable(step)) {
+            return false;
+        }
+        boolean isSafe = context.guard().awaitDecision(tasks).isAllowed() && isServerReadyToRepeat(step, connection);
+        // Reading the server can take seconds.
+        return isSafe && !isAbandoned && context.guard().allows();
+    }
+
+    private static boolean isServerReadyToRepeat(Step step, ServerWriter connection) {
         try {
-            return attempt < MAX_ATTEMPTS
-                    && StepEffects.isRepeatable(step)
-                    && rejectionReason().isEmpty()
-                    && connection.isSettled()
-                    && !StepEffects.wouldNowDiscardRelayLogs(step, connection)
-                    && !isAbandoned
-                    && context.guard().allows();
+            return connection.isSettled() && !StepEffects.wouldNowDiscardRelayLogs(step, connection);
         } catch (ServerException unreachable) {
             return false;
         }

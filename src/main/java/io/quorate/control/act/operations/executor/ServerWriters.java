@@ -6,10 +6,10 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.health.ReleasedCommits;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
@@ -51,8 +51,8 @@ public final class ServerWriters implements AutoCloseable {
         return gateways.releasedCommits();
     }
 
-    Optional<String> leaseLoss() {
-        return claim.lease().check().objection();
+    Verdict checkLease() {
+        return claim.lease().check();
     }
 
     /** How many calls to the server have ended because a request or its reply was lost. */

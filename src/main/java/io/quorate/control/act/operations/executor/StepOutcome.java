@@ -1,6 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
-import java.util.Optional;
+import io.quorate.model.Verdict;
 
 /** How one step ended. */
 public sealed interface StepOutcome {
@@ -16,12 +16,12 @@ public sealed interface StepOutcome {
      * The step failed, or its result is unknown.
      *
      * @param isEffectUnknown whether the statement may have taken effect, because the reply was lost
-     * @param leaseLoss why the node no longer leads, if the connection broke then. The next leader may have killed the session
+     * @param lease objects if the node no longer led when the connection broke. The next leader may have killed the session
      */
-    record Failed(String reason, boolean isEffectUnknown, Optional<String> leaseLoss) implements StepOutcome {
+    record Failed(String reason, boolean isEffectUnknown, Verdict lease) implements StepOutcome {
 
         public Failed(String reason, boolean isEffectUnknown) {
-            this(reason, isEffectUnknown, Optional.empty());
+            this(reason, isEffectUnknown, Verdict.allowed());
         }
     }
 
@@ -40,11 +40,9 @@ public sealed interface StepOutcome {
         return this instanceof RejectedByGuard;
     }
 
-    /** Why this node may not go on, so that the work must be resumed instead of being recorded as failed. */
-    default Optional<String> interruption() {
-        return this instanceof Failed failed
-                ? failed.leaseLoss()
-                : Optional.of(reason()).filter(text -> isRejectedByGuard());
+    /** After an objection, the work must be resumed instead of being recorded as failed. */
+    default Verdict mayContinue() {
+        return this instanceof Failed failed ? failed.lease() : Verdict.refusedIf(isRejectedByGuard(), reason());
     }
 
     /** Whether the step may have taken effect although it failed. */

@@ -7,6 +7,7 @@ import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ScheduledEvents.Access;
 import io.quorate.model.ScheduledEvents.Name;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.Verdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,24 +40,24 @@ public final class EventHandover {
                 .toList();
     }
 
-    /** Returns why the events cannot be moved; empty if they can, or if there is nothing to move. */
-    public Optional<String> blockingReason() {
+    /** Also allowed if there is nothing to move. */
+    public Verdict mayMove() {
         if (!shouldMove || events.isEmpty()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
-        return blockingCause()
-                .map(cause -> "scheduled events of " + oldPrimary.key() + " cannot move to " + newPrimary.key() + ": "
-                        + cause);
+        return checkServers()
+                .withReason(cause -> "scheduled events of " + oldPrimary.key() + " cannot move to " + newPrimary.key()
+                        + ": " + cause);
     }
 
-    private Optional<String> blockingCause() {
+    private Verdict checkServers() {
         for (Instance server : List.of(newPrimary, oldPrimary)) {
             if (server.events().access() != Access.FULL) {
-                return Optional.of("the account needs " + requiredPrivileges(server) + " on " + server.key());
+                return Verdict.refused("the account needs " + requiredPrivileges(server) + " on " + server.key());
             }
         }
         if (newPrimary.events().scheduler() == ScheduledEvents.Scheduler.DISABLED) {
-            return Optional.of(
+            return Verdict.refused(
                     "the new primary's event_scheduler cannot be started (it is DISABLED, or the account lacks SUPER on MariaDB); set it to ON");
         }
         Set<Name> existingEvents = newPrimary.events().events().stream()
@@ -65,11 +66,11 @@ public final class EventHandover {
         List<Name> missingEvents =
                 events.stream().filter(name -> !existingEvents.contains(name)).toList();
         return missingEvents.isEmpty()
-                ? Optional.empty()
-                : Optional.of("the new primary lacks " + missingEvents + "; create these events there");
+                ? Verdict.allowed()
+                : Verdict.refused("the new primary lacks " + missingEvents + "; create these events there");
     }
 
-    /** Returns why events may stop running after the change of primary, including any {@link #blockingReason}. */
+    /** Returns why events may stop running after the change of primary, including any objection of {@link #mayMove}. */
     public Optional<String> warning() {
         if (!shouldMove) {
             return events.isEmpty()
@@ -80,7 +81,8 @@ public final class EventHandover {
         }
         boolean mayHaveHiddenEvents = oldPrimary.events().access() == Access.HIDDEN
                 && oldPrimary.events().scheduler() == ScheduledEvents.Scheduler.ON;
-        return blockingReason()
+        return mayMove()
+                .objection()
                 .or(() -> mayHaveHiddenEvents
                         ? Optional.of(
                                 "scheduled events of " + oldPrimary.key() + ", if it has any, would not move: grant "

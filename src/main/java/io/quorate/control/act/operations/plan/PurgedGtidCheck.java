@@ -1,9 +1,9 @@
 package io.quorate.control.act.operations.plan;
 
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
-import io.quorate.model.GtidState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import java.util.Optional;
 
@@ -17,10 +17,9 @@ public final class PurgedGtidCheck {
      * does not show what MariaDB has purged. Such a source rejects the replica itself.
      */
     public static Optional<Refusal> checkKnown(Instance replica, Instance source) {
-        GtidState offered = source.gtid();
         boolean isSourceKnown = source.isBinlogServer()
-                || (offered.executed().isPresent()
-                        && (offered.purged().isPresent() || source.version().isMariaDb()));
+                || (source.gtid().executed().isPresent()
+                        && (source.gtid().purged().isPresent() || rejectsGapsItself(source)));
         return isSourceKnown && replica.gtid().executed().isPresent()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
@@ -29,17 +28,23 @@ public final class PurgedGtidCheck {
                         "check that server, then retry"));
     }
 
-    /**
-     * Returns an error message if the source has purged transactions that the replica needs. MariaDB does not report
-     * what it has purged, so the check always passes there.
-     *
-     * @param executed the replica's executed GTID set
-     * @param purged the source's {@code gtid_purged}
-     */
-    public static Optional<String> check(
-            InstanceKey replica, GtidSet executed, InstanceKey source, Optional<GtidSet> purged) {
-        return purged.filter(purgedSet -> !executed.contains(purgedSet))
-                .map(purgedSet -> source + " has purged transactions that " + replica + " never executed: "
-                        + purgedSet.subtract(executed).toLine());
+    private static boolean rejectsGapsItself(Instance source) {
+        return source.isBinlogServer() || source.version().isMariaDb();
+    }
+
+    /** Whether the source still has every transaction that a replica with these GTIDs lacks. */
+    public static Verdict mayCatchUp(InstanceKey replica, Optional<GtidSet> gtids, Instance source) {
+        if (gtids.isEmpty()) {
+            return Verdict.unknown("the executed position of " + replica + " is unknown");
+        }
+        if (source.gtid().purged().isEmpty() && !rejectsGapsItself(source)) {
+            return Verdict.unknown("gtid_purged of " + source.key() + " is unknown");
+        }
+        return source.gtid()
+                .purged()
+                .filter(purged -> !gtids.get().contains(purged))
+                .map(purged -> Verdict.refused(source.key() + " has purged transactions that " + replica
+                        + " never executed: " + purged.subtract(gtids.get()).toLine()))
+                .orElseGet(Verdict::allowed);
     }
 }

@@ -195,10 +195,9 @@ final class CopyTracker {
         if (copy.attempt() >= PendingCopy.MAX_ATTEMPTS) {
             return Verdict.refused("the " + copy.noun() + " was interrupted or failed " + copy.attempt() + " times");
         }
-        Optional<String> denial =
-                services.rights().denialOnClusterOf(copy.request().principal(), source());
-        if (denial.isPresent()) {
-            return Verdict.refused("the " + copy.noun() + " is not started again, because " + denial.get());
+        if (services.rights().mayOperateOnClusterOf(copy.request().principal(), source())
+                instanceof Verdict.Objection denial) {
+            return Verdict.refused("the " + copy.noun() + " is not started again, because " + denial.reason());
         }
         return services.tasks().instant().isAfter(copy.request().startedAt().plus(CONFIRMATION_PERIOD))
                 ? Verdict.refused(
@@ -298,7 +297,7 @@ final class CopyTracker {
                             .isDone()) {
                 removeRecord();
             }
-        } else if (run.report().guardRejection().isPresent()) {
+        } else if (!run.report().mayContinue().isAllowed()) {
             finish(copy);
         } else if (copy.phase() == Phase.ATTACHING) {
             finish(afterFailedAttachment(copy, reason));

@@ -125,9 +125,8 @@ final class OperationRun {
 
     private OperationReport attempt() {
         try {
-            Optional<String> notLeaderReason = leaderAndShutdownGuard.check().objection();
-            if (notLeaderReason.isPresent()) {
-                return refused(Refusal.of(RefusalCode.NOT_LEADER, notLeaderReason.get()));
+            if (leaderAndShutdownGuard.check() instanceof Verdict.Objection objection) {
+                return refused(Refusal.of(RefusalCode.NOT_LEADER, objection.reason()));
             }
             Optional<OperationReport> earlierReport = deduplicator.begin();
             if (earlierReport.isPresent()) {

@@ -184,13 +184,15 @@ public record ReplicaRepair(
         return switch (problem) {
             case WRITABLE -> workingPrimary.refusal();
             case FORMER_PRIMARY ->
-                stopped.lastingSqlError()
+                stopped.mayRestartSql()
+                        .objection()
                         .map(ReplicaRepair::lasting)
                         .or(() -> workingPrimary
                                 .check(server -> checkHasRetrieved(server, replica))
                                 .refusal());
             case STOPPED ->
-                stopped.lastingSqlError()
+                stopped.mayRestartSql()
+                        .objection()
                         .map(ReplicaRepair::lasting)
                         .or(() -> checkIoError(topology, replica))
                         .or(() -> stopped.needsIoStart() || discardsRelayLogs
@@ -211,7 +213,7 @@ public record ReplicaRepair(
                 || !replica.usesMariaDbGtid()
                 || replica.gtid().hasErrant()
                 || !(server.isReplica() || hasCaughtUpBeforePromotion(server, replica))) {
-            return stopped.lastingIoError().map(ReplicaRepair::lasting);
+            return stopped.mayRestartIo().objection().map(ReplicaRepair::lasting);
         }
         return retrievedButMissingOn(server, replica)
                 .flatMap(missing -> waitBecause("its source " + source + " has not caught up with it"));
@@ -326,7 +328,7 @@ public record ReplicaRepair(
         boolean holdsUnappliedCommits = server.semiSync().replicaEnabled()
                 && retrievedButMissingOn(server, server).isPresent();
         return !stopped.isDeliberate()
-                && stopped.lastingSqlError().or(stopped::lastingIoError).isEmpty()
+                && stopped.mayRestartSql().and(stopped::mayRestartIo).isAllowed()
                 && !(holdsUnappliedCommits && stopped.threads().equals(Optional.of(Threads.BOTH)));
     }
 

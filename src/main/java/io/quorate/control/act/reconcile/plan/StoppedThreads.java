@@ -6,6 +6,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ThreadState;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -78,13 +79,13 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
         return isSqlStopped() && RELAY_LOG_ERRORS.contains(channel.sqlError().number()) && channel.usesGtid();
     }
 
-    /** Why the SQL thread would stop again; empty if it runs or may be restarted. */
-    Optional<String> lastingSqlError() {
+    /** Refuses if the SQL thread would stop again. */
+    Verdict mayRestartSql() {
         ReplicationError error = channel.sqlError();
         return isSqlStopped() && error.isPresent() && !error.isLockConflict() && !needsRefetch()
-                ? Optional.of("its SQL thread stopped with error " + error.number()
+                ? Verdict.refused("its SQL thread stopped with error " + error.number()
                         + ", which is not transient, and Quorate never skips a transaction")
-                : Optional.empty();
+                : Verdict.allowed();
     }
 
     boolean isPositionRejected() {
@@ -92,17 +93,17 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
                 && POSITION_REJECTED_ERRORS.contains(channel.ioError().number());
     }
 
-    /** Why the I/O thread would stop again with the same source; empty if it runs or may be restarted. */
-    Optional<String> lastingIoError() {
+    /** Refuses if the I/O thread would stop again with the same source. */
+    Verdict mayRestartIo() {
         ReplicationError error = channel.ioError();
         if (!isIoStopped()
                 || !error.isPresent()
                 || error.isLostConnection()
                 || error.isAccessDenied()
                 || TRANSIENT_LOGIN_ERRORS.contains(error.number())) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
-        return Optional.of("its I/O thread stopped with error " + error.number()
+        return Verdict.refused("its I/O thread stopped with error " + error.number()
                 + (POSITION_REJECTED_ERRORS.contains(error.number())
                         ? ": the binary logs of " + channel.source() + " do not continue from its position"
                         : ", which is not transient"));

@@ -61,12 +61,11 @@ public final class AcknowledgerStore {
                 context.records().put(change.get().primary(), change.get().record(), _ -> latestChange.equals(change));
     }
 
-    /** As {@link #propose}, but waits for the commit. Returns the reason if the commit fails. */
-    public Optional<String> commit(Optional<SemiSyncRoles> roles) {
+    /** As {@link #propose}, but waits for the commit.  */
+    public Verdict commit(Optional<SemiSyncRoles> roles) {
         propose(roles);
         return context.tasks()
                 .await(latestCommit)
-                .objection()
-                .map(reason -> "the acknowledging replicas are not stored: " + reason);
+                .withReason(reason -> "the acknowledging replicas are not stored: " + reason);
     }
 }

@@ -125,8 +125,8 @@ public final class FenceExecutor {
             });
         }
         // A rejection is not recorded, because a node that has lost its leadership cannot write to the timeline.
-        if (report.failures().isEmpty() || report.guardRejection().isPresent()) {
-            return report.guardRejection().isEmpty();
+        if (report.failures().isEmpty() || !report.mayContinue().isAllowed()) {
+            return report.mayContinue().isAllowed();
         }
         ServerStepsReport steps = report.failures().getFirst();
         if (!steps.hasCompleted(Step.SetReadOnly.class)) {

@@ -12,6 +12,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
@@ -48,7 +49,7 @@ public final class IntentWriter {
     private final Set<InstanceKey> settled = new TreeSet<>();
     private ClusterIntent intent;
     private Optional<RecordIntent> latestProposal = Optional.empty();
-    private CompletionStage<Optional<String>> latestCommit = CompletableFuture.completedFuture(Optional.empty());
+    private CompletionStage<Verdict> latestCommit = CompletableFuture.completedFuture(Verdict.allowed());
 
     IntentWriter(RecoveryContext context) {
         this.context = context;
@@ -254,14 +255,14 @@ public final class IntentWriter {
     }
 
     /** Unlike the other methods, this one may be called by parallel tasks, while the recovery's thread waits for them. */
-    synchronized CompletionStage<Optional<String>> proposeStartByHand(InstanceKey replica) {
+    synchronized CompletionStage<Verdict> proposeStartByHand(InstanceKey replica) {
         update(replica, entry -> entry.withThreads(ServerIntent.Threads.BOTH));
         proposeAdditions();
         return latestCommit;
     }
 
-    /** Waits for the latest proposal. Returns the reason if it is not committed. */
-    public Optional<String> awaitCommit() {
+    /** Waits for the latest proposal.  */
+    public Verdict awaitCommit() {
         return context.tasks().await(latestCommit);
     }
 
@@ -274,7 +275,7 @@ public final class IntentWriter {
         latestProposal = Optional.of(change);
         latestCommit = log.propose(change)
                 .handle((outcome, error) -> error == null
-                        ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
-                        : Optional.of("failed to store the recovery's intent: " + error.getMessage()));
+                        ? outcome.fold(_ -> Verdict.allowed(), Verdict::refused)
+                        : Verdict.unknown("failed to store the recovery's intent: " + error.getMessage()));
     }
 }

@@ -36,9 +36,9 @@ public record PausedWrites(RecoveryContext context) {
 
     /**
      * @param description the state in which the primary is left, with advice if it stays read-only
-     * @param interruption why this node had to stop
+     * @param mayContinue objects if this node had to stop
      */
-    public record Result(boolean isRestored, String description, Optional<String> interruption) {}
+    public record Result(boolean isRestored, String description, Verdict mayContinue) {}
 
     /**
      * A takeover removes the entry itself, because a late statement can set the primary read-only again.
@@ -72,7 +72,7 @@ public record PausedWrites(RecoveryContext context) {
                 if (!context.request().isTakeover()) {
                     cancel();
                 }
-                return new Result(/* isRestored= */ true, primary() + " is writable again", Optional.empty());
+                return new Result(/* isRestored= */ true, primary() + " is writable again", Verdict.allowed());
             }
             if (gate.refusedFor(WriteGate.Cause.RESTARTED).isPresent()) {
                 // It may have lost transactions and its semi-sync settings, so the rules for any restart apply.
@@ -85,14 +85,14 @@ public record PausedWrites(RecoveryContext context) {
                 // Only the reconciler restores it, once this recovery has ended.
                 return left(" has lost its semi-sync setting, and is left as it is. " + defer());
             }
-            if (report.guardRejection().isPresent()
+            if (!report.mayContinue().isAllowed()
                     || deadline.isExpired()
                     || !context.sleepUnlessPreempted(RETRY_INTERVAL)) {
                 return new Result(
                         /* isRestored= */ false,
                         primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
                                 + report.failures().get(0).describeState() + ". " + defer(),
-                        report.guardRejection());
+                        report.mayContinue());
             }
         }
     }
@@ -160,7 +160,7 @@ public record PausedWrites(RecoveryContext context) {
     }
 
     private Result left(String reason) {
-        return new Result(/* isRestored= */ false, primary() + reason, Optional.empty());
+        return new Result(/* isRestored= */ false, primary() + reason, Verdict.allowed());
     }
 
     /**
@@ -170,7 +170,9 @@ public record PausedWrites(RecoveryContext context) {
      */
     public String defer() {
         if (ofPrimary().isEmpty()) {
-            commit(context.firstAttemptAt(), /* needsSemiSync= */ false).ifPresent(context::record);
+            commit(context.firstAttemptAt(), /* needsSemiSync= */ false)
+                    .objection()
+                    .ifPresent(context::record);
         }
         return advice();
     }
@@ -202,16 +204,14 @@ public record PausedWrites(RecoveryContext context) {
         return context.services().log().state().recordOf(primary()).get(WritesToRestore.class);
     }
 
-    /** Records the writes to restore, and waits for the commit. Returns the reason if that fails. */
-    public Optional<String> commit(Instant since, boolean needsSemiSync) {
+    /** Records the writes to restore, and waits for the commit.  */
+    public Verdict commit(Instant since, boolean needsSemiSync) {
         RecoveryRecord own = history().recovery(context.request().uid()).orElseThrow();
         // Only the record of an interrupted attempt may still name the candidate that it has opened.
         boolean hasLostCandidate = !own.isPlanned()
                 && own.intent().flatMap(RecoveryIntent::successor).isEmpty();
         long id = (hasLostCandidate ? firstAttempt() : own).id();
-        return context.tasks()
-                .await(context.records().put(primary(), new WritesToRestore(id, since, needsSemiSync)))
-                .objection();
+        return context.tasks().await(context.records().put(primary(), new WritesToRestore(id, since, needsSemiSync)));
     }
 
     /** Removes the primary's entry. Does not wait for the commit. */

@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.run;
 import io.quorate.adapters.hooks.HookContext;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Verdict;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,6 +40,6 @@ public interface Procedure {
      */
     RecoveryRecord.Result failed(String reason);
 
-    /** @param interruption why the procedure had to stop: leadership was lost, or the recovery was cancelled */
-    record ProcedureResult(RecoveryRecord.Result result, Optional<String> interruption) {}
+    /** @param mayContinue objects if the procedure had to stop: leadership was lost, or the recovery was cancelled */
+    record ProcedureResult(RecoveryRecord.Result result, Verdict mayContinue) {}
 }

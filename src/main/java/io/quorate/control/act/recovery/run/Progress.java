@@ -127,7 +127,7 @@ public final class Progress {
                 .filter(step -> step.step() instanceof Step.ResetReplication
                         || (step.step() instanceof Step.ChangeSource change
                                 && change.position().isEmpty()))
-                .filter(step -> step.outcome().interruption().isEmpty()
+                .filter(step -> step.outcome().mayContinue().isAllowed()
                         && !step.outcome().isEffectUnknown())
                 .isPresent();
     }

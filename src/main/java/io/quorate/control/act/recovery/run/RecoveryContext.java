@@ -147,9 +147,9 @@ public final class RecoveryContext implements AutoCloseable {
         }
     }
 
-    /** Why the recovery must make way for a failover; empty if it need not. */
-    public Optional<String> preemption() {
-        return Optional.ofNullable(preemption.getNow(null));
+    /** Refuses once the recovery must make way for a failover. */
+    public Verdict checkNotPreempted() {
+        return preemption.isDone() ? Verdict.refused(preemption.getNow("")) : Verdict.allowed();
     }
 
     /** Waits for the work, but no longer than until the recovery is pre-empted. Returns whether the work has ended. */
@@ -392,7 +392,7 @@ public final class RecoveryContext implements AutoCloseable {
 
         @Override
         public Verdict mayWait() {
-            return preemption().map(Verdict::refused).orElseGet(Verdict::allowed);
+            return checkNotPreempted();
         }
     }
 

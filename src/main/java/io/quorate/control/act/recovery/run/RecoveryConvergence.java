@@ -10,12 +10,12 @@ import io.quorate.control.act.recovery.plan.converge.NextAction.RejoinBelow;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,16 +32,20 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
     /**
      * @param waiting the servers that keep their entries, each with the reason
      * @param givenUp the servers that need an operator, each with the reason
-     * @param interruption why this node had to stop
+     * @param mayContinue objects if this node had to stop
      */
     public record Result(
             PlanReport report,
             Map<InstanceKey, String> waiting,
             Map<InstanceKey, String> givenUp,
-            Optional<String> interruption) {
+            Verdict mayContinue) {
 
         public static final Result NONE =
-                new Result(new PlanReport(List.of(), Map.of()), Map.of(), Map.of(), Optional.empty());
+                new Result(new PlanReport(List.of(), Map.of()), Map.of(), Map.of(), Verdict.allowed());
+
+        public Verdict interruption() {
+            return mayContinue;
+        }
 
         public boolean isComplete() {
             return waiting.isEmpty() && givenUp.isEmpty();
@@ -105,10 +109,8 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                 report,
                 waiting,
                 givenUp,
-                report.guardRejection()
-                        .or(() -> waiting.isEmpty()
-                                ? Optional.empty()
-                                : guard.awaitDecision(context.tasks()).objection()));
+                report.mayContinue()
+                        .and(() -> waiting.isEmpty() ? Verdict.allowed() : guard.awaitDecision(context.tasks())));
     }
 
     private NextAction converge(ConvergenceLoop loop, InstanceKey key, ClusterIntent intent) {
@@ -116,11 +118,11 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
             return new Wait("it is unreachable");
         }
         // A node without its lease cannot end stale sessions, so every server would have to wait.
-        Optional<String> rejection = guard.awaitDecision(context.tasks()).objection();
+        Verdict verdict = guard.awaitDecision(context.tasks());
         AtomicBoolean isStartedByHand = new AtomicBoolean();
         try {
-            return rejection.isPresent()
-                    ? new Wait(rejection.get())
+            return verdict instanceof Verdict.Objection objection
+                    ? new Wait(objection.reason())
                     : loop.run(
                             key,
                             /* wasStarted= */ false,

@@ -7,7 +7,7 @@ import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyException;
-import java.util.Optional;
+import io.quorate.model.Verdict;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -30,11 +30,10 @@ record ProxyContext(
     /** Allows changes only while the lease lasts and the node is not shutting down. */
     Proxy.Guard guard(LeaderLease lease) {
         return () -> {
-            Optional<String> reason = isStopped.getAsBoolean()
-                    ? Optional.of("this node is shutting down")
-                    : lease.check().objection();
-            if (reason.isPresent()) {
-                throw new ProxyException("nothing was sent: " + reason.get());
+            Verdict verdict = Verdict.refusedIf(isStopped.getAsBoolean(), "this node is shutting down")
+                    .and(lease::check);
+            if (verdict instanceof Verdict.Objection objection) {
+                throw new ProxyException("nothing was sent: " + objection.reason());
             }
         };
     }

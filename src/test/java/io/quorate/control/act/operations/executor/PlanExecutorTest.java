@@ -110,7 +110,7 @@ class PlanExecutorTest {
 
         assertThat(progressLines).containsExactly(expectedStoreCalls.split(" "));
         assertThat(servers.server("db3").isReplicating()).isEqualTo(staysLeader);
-        assertThat(report.guardRejection().isEmpty()).isEqualTo(staysLeader);
+        assertThat(report.mayContinue().isAllowed()).isEqualTo(staysLeader);
     }
 
     @Test
@@ -167,7 +167,7 @@ class PlanExecutorTest {
         StepGuard guardThatRejectsFromThirdCall =
                 () -> guardCalls.incrementAndGet() < 3 ? Verdict.allowed() : Verdict.refused("n2 is now the leader");
         PlanReport report = run(failoverPlan(), guardThatRejectsFromThirdCall);
-        assertThat(report.guardRejection()).contains("n2 is now the leader");
+        assertThat(report.mayContinue().objection()).contains("n2 is now the leader");
         assertThat(report.ranToCompletion()).isFalse();
         assertThat(servers.server("db2").isWritable()).isFalse();
         assertThat(servers.server("db2").calls()).containsExactly("stop BOTH", "reset");
@@ -182,7 +182,7 @@ class PlanExecutorTest {
                 ? Verdict.allowed()
                 : Verdict.unknown("a majority has not confirmed the leader yet");
         PlanReport report = run(failoverPlan(), temporarilyRejectingGuard.and(StepGuard.ALLOW_ALL));
-        assertThat(report.guardRejection()).isEmpty();
+        assertThat(report.mayContinue().objection()).isEmpty();
         assertThat(report.ranToCompletion()).isTrue();
     }
 

@@ -24,7 +24,7 @@ class EventHandoverTest {
                 new EventHandover(server("runs-event=job"), server("has-event=job"), /* shouldMove= */ false);
         assertThat(List.of(handover.disablePlan(), handover.enablePlan(), handover.restorePlan()))
                 .allMatch(Plan::isEmpty);
-        assertThat(handover.blockingReason()).isEmpty();
+        assertThat(handover.mayMove().objection()).isEmpty();
         assertThat(handover.warning()).isPresent();
     }
 

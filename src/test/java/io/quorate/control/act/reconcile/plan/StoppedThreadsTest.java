@@ -36,7 +36,7 @@ class StoppedThreadsTest {
         if (stopped.isDeliberate()) {
             return Verdict.DELIBERATE;
         }
-        return stopped.lastingSqlError().or(stopped::lastingIoError).isPresent() ? Verdict.LASTING : Verdict.RESTART;
+        return !stopped.mayRestartSql().and(stopped::mayRestartIo).isAllowed() ? Verdict.LASTING : Verdict.RESTART;
     }
 
     @ParameterizedTest

@@ -2,12 +2,14 @@ package io.quorate.control.act.jobs.plan.rolling;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.jobs.JobRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The parameters of a rolling restart. None of them names a command: the hook comes from the configuration.
@@ -52,21 +54,24 @@ public record RollingOptions(
 
     static List<String> problems(JobRequest request) {
         List<String> problems = new ArrayList<>();
-        check(request, VERSION, text -> TargetVersion.parse(text).isPresent(), "a version such as 8.4 or 8.4.2")
-                .ifPresent(problems::add);
-        check(request, TARGET, text -> InstanceKey.parse(text).isPresent(), "a server as HOST:PORT")
-                .ifPresent(problems::add);
-        check(request, BACK, List.of("true", "false")::contains, "true or false")
-                .ifPresent(problems::add);
-        checkSeconds(request, WARM_UP, 0).ifPresent(problems::add);
-        checkSeconds(request, TIMEOUT, 1).ifPresent(problems::add);
+        Stream.of(
+                        check(
+                                request,
+                                VERSION,
+                                text -> TargetVersion.parse(text).isPresent(),
+                                "a version such as 8.4 or 8.4.2"),
+                        check(request, TARGET, text -> InstanceKey.parse(text).isPresent(), "a server as HOST:PORT"),
+                        check(request, BACK, List.of("true", "false")::contains, "true or false"),
+                        checkSeconds(request, WARM_UP, 0),
+                        checkSeconds(request, TIMEOUT, 1))
+                .forEach(verdict -> verdict.objection().ifPresent(problems::add));
         if (request.parameter(TARGET).isPresent() && request.clusterIds().size() > 1) {
             problems.add("a target belongs to one cluster; select only that cluster, or omit the target");
         }
         return problems;
     }
 
-    private static Optional<String> checkSeconds(JobRequest request, String name, int min) {
+    private static Verdict checkSeconds(JobRequest request, String name, int min) {
         return check(
                 request,
                 name,
@@ -76,9 +81,11 @@ public record RollingOptions(
                 "a number of seconds from " + min + " to " + MAX_SECONDS);
     }
 
-    private static Optional<String> check(JobRequest request, String name, Predicate<String> isValid, String expected) {
+    private static Verdict check(JobRequest request, String name, Predicate<String> isValid, String expected) {
         return request.parameter(name)
                 .filter(isValid.negate())
-                .map(text -> name + " must be " + expected + ", not \"" + text + "\"");
+                .map(text -> name + " must be " + expected + ", not \"" + text + "\"")
+                .map(Verdict::refused)
+                .orElseGet(Verdict::allowed);
     }
 }

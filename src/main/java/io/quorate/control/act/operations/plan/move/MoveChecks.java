@@ -105,14 +105,9 @@ final class MoveChecks {
     /** Refuses if the source has purged transactions that the replica has not executed. */
     static Optional<Refusal> checkNotPurged(Replica replica, Instance source) {
         return PurgedGtidCheck.checkKnown(replica.instance(), source)
-                .or(() -> replica.instance()
-                        .gtid()
-                        .executed()
-                        .flatMap(executed -> PurgedGtidCheck.check(
-                                replica.key(),
-                                executed,
-                                source.key(),
-                                source.gtid().purged()))
+                .or(() -> PurgedGtidCheck.mayCatchUp(
+                                replica.key(), replica.instance().gtid().executed(), source)
+                        .objection()
                         .map(reason -> new Refusal(
                                         RefusalCode.PURGED,
                                         reason,

@@ -145,16 +145,12 @@ public final class RejoinChecks {
     }
 
     static Optional<Refusal> checkNotPurged(RejoinServers pair) {
-        return pair.rejoiningServer()
-                .gtid()
-                .executed()
-                .flatMap(executed -> PurgedGtidCheck.check(
-                        pair.rejoiningServer().key(),
-                        executed,
-                        pair.successor().key(),
-                        pair.successor().gtid().purged()))
-                .map(reason -> new Refusal(
-                        RefusalCode.PURGED, reason, rebuildAdvice(pair.rejoiningServer(), pair.successor())));
+        Instance server = pair.rejoiningServer();
+        return PurgedGtidCheck.checkKnown(server, pair.successor())
+                .or(() -> PurgedGtidCheck.mayCatchUp(server.key(), server.gtid().executed(), pair.successor())
+                        .objection()
+                        .map(reason ->
+                                new Refusal(RefusalCode.PURGED, reason, rebuildAdvice(server, pair.successor()))));
     }
 
     public static String rebuildAdvice(Instance server, Instance successor) {

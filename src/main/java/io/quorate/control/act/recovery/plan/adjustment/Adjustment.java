@@ -34,7 +34,7 @@ public sealed interface Adjustment permits Reopening, WritabilityAdjustment {
     static RecoveryKindRule startRule(
             RecoveryKind kind, FailureSummary failure, Topology topology, RecoveryPolicy policy, Instant now) {
         RecoveryKindRule rule = RecoveryKindRule.of(kind, policy);
-        if (rule.rejectionReason().isPresent()) {
+        if (!rule.mayStart().isAllowed()) {
             return rule;
         }
         OperationPolicy operations = policy.otherFailures().operationPolicy();
@@ -46,6 +46,6 @@ public sealed interface Adjustment permits Reopening, WritabilityAdjustment {
                         .fold(_ -> Verdict.allowed(), refusal -> Verdict.refused(refusal.message()));
             case PRIMARY, CO_PRIMARY, INTERMEDIATE_SOURCE, GROUP_MEMBER, TAKEOVER -> Verdict.allowed();
         };
-        return verdict.objection().map(rule::withRejectionReason).orElse(rule);
+        return rule.withVerdict(verdict);
     }
 }

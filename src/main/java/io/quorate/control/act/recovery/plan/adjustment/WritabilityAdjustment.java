@@ -17,6 +17,7 @@ import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -95,20 +96,17 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
         // replica before it appears in the primary's executed GTIDs, and would look like a lost transaction.
         if (instance.isReadOnly() && instance.semiSync().waitingCommits() == 0) {
             boolean hasEarlierTransactions = hasTransactionsOfEarlierPrimaries(instance, planContext);
-            Optional<String> loss = planContext.topology().serversBelow(key).stream()
-                    .flatMap(replica -> replica
-                            .instance()
-                            .flatMap(other -> describeLoss(
+            Verdict verdict = Verdict.all(planContext.topology().serversBelow(key).stream()
+                    .flatMap(replica -> replica.instance().stream()
+                            .map(other -> checkNoLoss(
                                     instance,
                                     other,
                                     hasEarlierTransactions
                                             || !replica.observation()
                                                     .otherChannels()
-                                                    .isEmpty()))
-                            .stream())
-                    .findFirst();
-            if (loss.isPresent()) {
-                return refusal(loss.get());
+                                                    .isEmpty()))));
+            if (verdict instanceof Verdict.Objection loss) {
+                return refusal(loss.reason());
             }
         }
         return planContext.topology().roots().stream()
@@ -143,20 +141,29 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
     }
 
     /**
-     * Why a read-only primary that has restarted must not take writes, judging by one replica; empty if it may.
+     * Whether a read-only primary that has restarted may take writes, judging by one replica.
      *
      * @param comparesOnlyOwnWrites true if other servers' transactions on the replica are no sign of a loss, as on a multi-source replica
      */
-    public static Optional<String> describeLoss(Instance primary, Instance replica, boolean comparesOnlyOwnWrites) {
+    public static Verdict checkNoLoss(Instance primary, Instance replica, boolean comparesOnlyOwnWrites) {
+        boolean hasReplicaGtids = LostTransactions.receivedGtids(replica)
+                .filter(gtids -> !gtids.isEmpty())
+                .isPresent();
+        if (hasReplicaGtids && primary.gtid().executed().isEmpty()) {
+            return Verdict.unknown(primary.key() + " reports no GTIDs, so it may have lost transactions that "
+                    + replica.key() + " received");
+        }
         if (hasTransactionsLostByPrimary(replica, primary)) {
-            return Optional.of(primary.key() + " has lost transactions that it wrote and that " + replica.key()
+            return Verdict.refused(primary.key() + " has lost transactions that it wrote and that " + replica.key()
                     + " received, and would reuse their GTIDs; replace it with force-master-failover");
         }
         return missingTransactionsOfEarlierPrimary(replica, primary)
                 .filter(missing -> !comparesOnlyOwnWrites)
                 .map(missing -> primary.key() + " lacks transactions of an earlier primary that " + replica.key()
                         + " holds: " + missing.toLine() + ". Replace it with force-master-failover, or run"
-                        + " set-writeable if those transactions are errant");
+                        + " set-writeable if those transactions are errant")
+                .map(Verdict::refused)
+                .orElseGet(Verdict::allowed);
     }
 
     /**

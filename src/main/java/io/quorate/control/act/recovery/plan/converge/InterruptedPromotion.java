@@ -9,6 +9,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.Collection;
@@ -57,7 +58,7 @@ public record InterruptedPromotion(
     /** For a failover, {@link InterruptedFailover} may still rule out a promoted candidate. */
     public PrimaryChoice choice() {
         if (recovery.isPlanned() ? hasTakenOver() : hasReplacedPrimary()) {
-            return new PrimaryChoice.Promoted(probe, restartLoss(), Optional.empty(), List.of());
+            return new PrimaryChoice.Promoted(probe, checkRestart().objection(), Optional.empty(), List.of());
         }
         return probe.isPresent() ? new PrimaryChoice.NotPromoted() : new PrimaryChoice.Unknown();
     }
@@ -128,25 +129,23 @@ public record InterruptedPromotion(
                                 && !UnreplicatedTransactions.of(written, before).isEmpty());
     }
 
-    /** Why a promoted candidate that has restarted must not take writes; empty if no other server shows a loss. */
-    private Optional<String> restartLoss() {
-        return probe.filter(server -> hasRestarted && server.isReadOnly()).stream()
-                .flatMap(server -> others.get().stream().flatMap(other -> describeLoss(server, other).stream()))
-                .findFirst();
+    /** Whether a promoted candidate that has restarted may take writes, judging by the other servers. */
+    private Verdict checkRestart() {
+        return Verdict.all(probe.filter(server -> hasRestarted && server.isReadOnly()).stream()
+                .flatMap(server -> others.get().stream().map(other -> checkNoLoss(server, other))));
     }
 
-    private Optional<String> describeLoss(Instance server, Instance other) {
-        if (!other.key().equals(oldPrimary())) {
-            return WritabilityAdjustment.describeLoss(
+    private Verdict checkNoLoss(Instance server, Instance other) {
+        GtidSet committed = other.gtid().executed().orElse(null);
+        GtidSet executed = server.gtid().executed().orElse(null);
+        if (!other.key().equals(oldPrimary()) || committed == null || executed == null) {
+            return WritabilityAdjustment.checkNoLoss(
                     server, other, other.channels().size() > 1);
         }
-        return other.gtid()
-                .executed()
-                .flatMap(committed ->
-                        server.gtid().executed().map(executed -> UnreplicatedTransactions.of(committed, executed)))
-                .filter(missing -> !missing.isEmpty())
-                .map(missing -> server.key() + " has restarted, and lacks transactions of " + other.key() + ": "
-                        + missing.toLine());
+        GtidSet missing = UnreplicatedTransactions.of(committed, executed);
+        return Verdict.refusedIf(
+                !missing.isEmpty(),
+                server.key() + " has restarted, and lacks transactions of " + other.key() + ": " + missing.toLine());
     }
 
     /** Whether the recovery has repointed a replica to the candidate, or an earlier replica of it may hold the only copy of a commit. */

@@ -22,6 +22,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -198,19 +199,19 @@ final class SourceMove {
 
     /** Changing the source may discard the relay logs, so only executed transactions count. */
     private Optional<NextAction> findPurge(Instance target) {
-        Optional<GtidSet> purged = target.gtid().purged();
-        return input.server()
-                .gtid()
-                .executed()
-                .filter(executed -> channel.usesGtid())
-                .flatMap(executed -> PurgedGtidCheck.check(key, executed, wanted, purged))
-                .map(reason -> channel.sqlThread().isRunning()
-                                && !channel.isSqlThreadUpToDate()
-                                && LostTransactions.receivedGtids(input.server())
-                                        .filter(received -> received.contains(purged.orElseThrow()))
-                                        .isPresent()
-                        ? new Wait("it has to apply its relay logs first: " + reason)
-                        : new NeedsOperator(reason));
+        if (!channel.usesGtid()) {
+            return Optional.empty();
+        }
+        Verdict verdict = PurgedGtidCheck.mayCatchUp(key, input.server().gtid().executed(), target);
+        if (!(verdict instanceof Verdict.Refused(String reason))) {
+            return verdict.objection().map(Wait::new);
+        }
+        boolean closesGap = channel.sqlThread().isRunning()
+                && !channel.isSqlThreadUpToDate()
+                && PurgedGtidCheck.mayCatchUp(key, LostTransactions.receivedGtids(input.server()), target)
+                        .isAllowed();
+        return Optional.of(
+                closesGap ? new Wait("it has to apply its relay logs first: " + reason) : new NeedsOperator(reason));
     }
 
     private Optional<NextAction> findCycle(Instance target) {
@@ -279,12 +280,12 @@ final class SourceMove {
     private Optional<Step> semiSyncStep() {
         SemiSync semiSync = input.server().semiSync();
         // The record also lists the old primary's acknowledgers, which the policy may not allow below the new one.
+        // A source that cannot be read may be waiting for this replica, so the record alone decides then.
         boolean acknowledges = input.isRecordedAcknowledger()
-                && input.others()
-                        .probe(wanted)
-                        .flatMap(primary -> AcknowledgerChoice.policyObjection(
-                                input.policy().durability(), primary, input.server()))
-                        .isEmpty();
+                && input.others().probe(wanted).stream()
+                        .allMatch(primary -> AcknowledgerChoice.checkPolicy(
+                                        input.policy().durability(), primary, input.server())
+                                .isAllowed());
         return input.others()
                 .acknowledgersOf(wanted)
                 .filter(record -> input.policy().durability().isManaged()

@@ -12,8 +12,8 @@ import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord.Loss;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.intent.RequiredGtids;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,7 @@ final class LossJudgement {
     private final Selection.Winner winner;
     private final boolean isSuspended;
     private final Optional<Loss> unreceived;
-    private final Optional<String> missingRequired;
+    private final Verdict required;
     private final List<String> descriptions;
     private final boolean hasKnownLoss;
     private final Optional<CommitRisk> risk;
@@ -58,7 +58,7 @@ final class LossJudgement {
         this.isSuspended = SuspendedGuarantee.appliesTo(failure, policy);
         boolean isFinal = positions != Positions.CHANGING;
         this.unreceived = isFinal ? UnreceivedTransactions.of(failure, candidateSet) : Optional.empty();
-        this.missingRequired = isFinal ? describeMissingRequired(failure, winner) : Optional.empty();
+        this.required = isFinal ? checkRequired(failure, winner) : Verdict.allowed();
         this.descriptions = Stream.concat(
                         selection.lossDescriptions(winner).stream(),
                         unreceived.map(loss -> loss.describe(failure.failed())).stream())
@@ -119,10 +119,9 @@ final class LossJudgement {
         List<CandidateVerdict> verdicts = selection.verdicts(winner);
         InstanceKey successor = winner.candidate().key();
         // This refusal comes first, because naming a successor does not override it.
-        if ((hasKnownLoss || missingRequired.isPresent())
-                && policy.constraints().refusesKnownLoss()) {
+        if ((hasKnownLoss || !required.isAllowed()) && policy.constraints().refusesKnownLoss()) {
             return Optional.of(new Refusal(
-                    (hasKnownLoss ? descriptions.stream() : missingRequired.stream())
+                    (hasKnownLoss ? descriptions.stream() : required.objection().stream())
                             .map(loss -> withForbiddingSetting(loss, policy))
                             .toList(),
                     verdicts));
@@ -152,7 +151,7 @@ final class LossJudgement {
             return refusalForKnownLoss(failure, policy, successor, String.join("; ", descriptions))
                     .map(refusal -> new Refusal(refusal.reasons(), verdicts, refusal.remedy()));
         }
-        return missingRequired
+        return required.objection()
                 .flatMap(loss -> refusalForKnownLoss(failure, policy, successor, loss))
                 .map(refusal -> new Refusal(refusal.reasons(), verdicts, refusal.remedy()));
     }
@@ -176,15 +175,16 @@ final class LossJudgement {
                         + recoverCommand(failure, successor))));
     }
 
-    private static Optional<String> describeMissingRequired(PrimaryFailure failure, Selection.Winner winner) {
+    private static Verdict checkRequired(PrimaryFailure failure, Selection.Winner winner) {
         Candidate successor = winner.candidate();
-        return failure.required()
-                .flatMap(required -> successor.receivedGtids().map(required::subtract))
-                .map(missing -> winner.catchUp().donors().stream()
+        // A candidate that is compared by its coordinates has only the GTIDs of its last probe.
+        Optional<GtidSet> held =
+                successor.receivedGtids().or(successor.instance().gtid()::executed);
+        Optional<GtidSet> notCopied = failure.required()
+                .map(required -> winner.catchUp().donors().stream()
                         .flatMap(donor -> donor.copyableGtids().stream())
-                        .reduce(missing, GtidSet::subtract))
-                .filter(missing -> !missing.isEmpty())
-                .map(missing -> RequiredGtids.describeMissing(successor.key(), missing));
+                        .reduce(required, GtidSet::subtract));
+        return RequiredGtidsCheck.of(successor.key(), held, notCopied);
     }
 
     private static String describeReturn(PrimaryFailure failure) {

@@ -26,12 +26,8 @@ enum PositioningMethod {
     /** The method by which the replica can catch up from a more advanced server, the donor; empty if none applies. */
     static Optional<PositioningMethod> forCatchUp(Candidate replica, Candidate donor, RecoveryPolicy policy) {
         if (replica.gtidPositioning().isPresent() && donor.gtidPositioning().isPresent()) {
-            return PurgedGtidCheck.check(
-                                    replica.key(),
-                                    replica.executed().orElseThrow(),
-                                    donor.key(),
-                                    donor.instance().gtid().purged())
-                            .isEmpty()
+            return PurgedGtidCheck.mayCatchUp(replica.key(), replica.executed(), donor.instance())
+                            .isAllowed()
                     ? Optional.of(GTID)
                     : Optional.empty();
         }

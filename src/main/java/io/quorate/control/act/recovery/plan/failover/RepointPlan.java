@@ -4,7 +4,7 @@ import io.quorate.control.act.operations.plan.PurgedGtidCheck;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -79,7 +79,7 @@ final class RepointPlan {
     boolean isAhead(Candidate replica) {
         return lostReplicas.containsKey(replica.key())
                 && replica.isProgressFreeOfErrantGtids()
-                && describeExtraTransactions(replica).isPresent();
+                && checkNotAhead(replica).isRefused();
     }
 
     private void classifyReplica(Candidate replica) {
@@ -98,42 +98,29 @@ final class RepointPlan {
             lostReplicas.put(replica.key(), "it cannot be repointed without GTIDs");
             return;
         }
-        Optional<String> extraTransactions = describeExtraTransactions(replica);
-        Optional<String> catchUpProblem = reasonCannotCatchUp(replica, replica.executed());
-        boolean canCloseGapFromRelayLogs = catchUpProblem.isPresent()
+        Verdict catchUp = PurgedGtidCheck.mayCatchUp(replica.key(), replica.executed(), newPrimary.instance());
+        boolean canCloseGapFromRelayLogs = !catchUp.isAllowed()
                 && replica.canApplyRelayLogs()
-                && reasonCannotCatchUp(replica, replica.receivedGtids()).isEmpty();
+                && PurgedGtidCheck.mayCatchUp(replica.key(), replica.receivedGtids(), newPrimary.instance())
+                        .isAllowed();
         addMoveOrMarkLost(
                 replica,
                 PositioningMethod.GTID,
-                extraTransactions.or(() -> canCloseGapFromRelayLogs ? Optional.empty() : catchUpProblem),
+                checkNotAhead(replica).and(() -> canCloseGapFromRelayLogs ? Verdict.allowed() : catchUp),
                 canCloseGapFromRelayLogs);
     }
 
-    /**
-     * Why a replica with the given GTIDs cannot catch up from the new primary: the new primary has purged transactions
-     * that the replica needs, or the GTIDs are unknown. Empty if the replica can catch up.
-     */
-    private Optional<String> reasonCannotCatchUp(Candidate replica, Optional<GtidSet> gtids) {
-        return gtids.map(gtidSet -> PurgedGtidCheck.check(
-                        replica.key(),
-                        gtidSet,
-                        newPrimary.key(),
-                        newPrimary.instance().gtid().purged()))
-                .orElseGet(() -> Optional.of("its executed position is unknown"));
-    }
-
-    /**
-     * Describes what the replica has and the new primary cannot get; empty if there is nothing, or if that is unknown.
-     */
-    private Optional<String> describeExtraTransactions(Candidate replica) {
-        Optional<ReplicationProgress> progress = replica.storedProgress();
-        return progress.flatMap(replicaProgress -> newPrimary
-                .progress()
-                .filter(primaryProgress -> replicaProgress.amountBeyond(primaryProgress) > 0)
-                .map(primaryProgress -> "it has "
-                        + replicaProgress.describeAmount(replicaProgress.amountBeyond(primaryProgress)) + " that "
-                        + newPrimary.key() + " cannot get: " + replicaProgress.describeBeyond(primaryProgress)));
+    /** Refuses a replica that has transactions which the new primary cannot get. */
+    private Verdict checkNotAhead(Candidate replica) {
+        ReplicationProgress own = replica.storedProgress().orElse(null);
+        ReplicationProgress ofPrimary = newPrimary.progress().orElse(null);
+        if (own == null || ofPrimary == null) {
+            return Verdict.unknown("its position cannot be compared with that of " + newPrimary.key());
+        }
+        return own.amountBeyond(ofPrimary) > 0
+                ? Verdict.refused("it has " + own.describeAmount(own.amountBeyond(ofPrimary)) + " that "
+                        + newPrimary.key() + " cannot get: " + own.describeBeyond(ofPrimary))
+                : Verdict.allowed();
     }
 
     /**
@@ -156,31 +143,28 @@ final class RepointPlan {
                             + replica.channel().source());
         } else if (hasSameProgress
                 && (replica.areRelayLogsApplied() || (!hasPseudoGtid && replica.canApplyRelayLogs()))) {
-            addMoveOrMarkLost(replica, PositioningMethod.LOG_END, Optional.empty(), true);
+            addMoveOrMarkLost(replica, PositioningMethod.LOG_END, Verdict.allowed(), true);
         } else {
-            addMoveOrMarkLost(
-                    replica,
-                    PositioningMethod.PSEUDO_GTID,
-                    describeExtraTransactions(replica)
-                            .or(() -> hasPseudoGtid ? Optional.empty() : describeUnmappedPosition(replica)),
-                    false);
+            Verdict position = checkNotAhead(replica);
+            // An unknown position is left to the correlation, which compares the logs and fails if the replica is
+            // ahead.
+            Verdict mapping = hasPseudoGtid ? Verdict.allowed() : Verdict.refused(describeUnmappedPosition(replica));
+            addMoveOrMarkLost(replica, PositioningMethod.PSEUDO_GTID, position.isRefused() ? position : mapping, false);
         }
     }
 
-    private Optional<String> describeUnmappedPosition(Candidate replica) {
+    private String describeUnmappedPosition(Candidate replica) {
         String position =
                 replica.receivedProgress().map(ReplicationProgress::toString).orElse("an unknown position");
-        return Optional.of("it is at " + position + ", which cannot be mapped to the binary log of " + newPrimary.key()
-                + " without GTIDs or Pseudo-GTID (AutoPseudoGTID)");
+        return "it is at " + position + ", which cannot be mapped to the binary log of " + newPrimary.key()
+                + " without GTIDs or Pseudo-GTID (AutoPseudoGTID)";
     }
 
     private void addMoveOrMarkLost(
-            Candidate replica,
-            PositioningMethod positioningMethod,
-            Optional<String> reason,
-            boolean appliesRelayLogsFirst) {
-        reason.ifPresentOrElse(
-                cause -> lostReplicas.put(replica.key(), cause),
-                () -> moves.add(new Move(replica, positioningMethod, appliesRelayLogsFirst)));
+            Candidate replica, PositioningMethod positioningMethod, Verdict verdict, boolean appliesRelayLogsFirst) {
+        verdict.objection()
+                .ifPresentOrElse(
+                        cause -> lostReplicas.put(replica.key(), cause),
+                        () -> moves.add(new Move(replica, positioningMethod, appliesRelayLogsFirst)));
     }
 }

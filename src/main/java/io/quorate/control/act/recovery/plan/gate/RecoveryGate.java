@@ -8,6 +8,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.WallTime;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
@@ -90,27 +91,18 @@ public final class RecoveryGate {
         }
     }
 
-    /** Whether the recovery may start, or why not. */
-    public record Decision(Optional<String> rejectionReason) {
-
-        /** The rejection reason is the message of the first failed check. */
-        public static Decision of(List<Check> checks) {
-            return new Decision(Check.firstFailed(checks).map(Check::message));
-        }
-
-        public boolean isAllowed() {
-            return rejectionReason.isEmpty();
-        }
-    }
-
-    public static Decision evaluate(
+    /** Whether the recovery may start. The reason is the message of the first failed check. */
+    public static Verdict evaluate(
             FailureSummary failure,
             RecoveryKindRule kindRule,
             Topology topology,
             GateState gateState,
             boolean isForced,
             Instant now) {
-        return Decision.of(checks(failure, kindRule, topology, gateState, isForced, now));
+        return Check.firstFailed(checks(failure, kindRule, topology, gateState, isForced, now))
+                .map(Check::message)
+                .map(Verdict::refused)
+                .orElseGet(Verdict::allowed);
     }
 
     /**
@@ -170,7 +162,8 @@ public final class RecoveryGate {
     }
 
     private Check checkRecoveryKindEnabled() {
-        return kindRule.rejectionReason()
+        return kindRule.mayStart()
+                .objection()
                 .map(rejectionReason -> Check.fail(Gate.KIND_SWITCH, rejectionReason, kindRule.settingName(), ""))
                 .orElseGet(() -> Check.pass(
                         Gate.KIND_SWITCH,

@@ -6,6 +6,7 @@ import io.quorate.control.act.operations.plan.SemiSyncRule;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.Verdict;
 import java.util.Optional;
 
 /**
@@ -13,7 +14,7 @@ import java.util.Optional;
  *
  * @param filter the clusters in which the recovery starts automatically; empty if this kind needs no cluster filter
  * @param settingName the configuration key or cluster policy setting that enables the recovery; empty if there is none
- * @param rejectionReason why the recovery never starts, not even on an operator's command; empty if it may start
+ * @param mayStart refuses if the recovery never starts, not even on an operator's command
  * @param isObserveOnly whether this node starts no recovery of any kind
  * @param failoversPerHour for the {@link FailoverAllowance}
  */
@@ -21,7 +22,7 @@ public record RecoveryKindRule(
         RecoveryKind kind,
         Optional<ClusterFilter> filter,
         String settingName,
-        Optional<String> rejectionReason,
+        Verdict mayStart,
         boolean isObserveOnly,
         int failoversPerHour) {
 
@@ -69,7 +70,7 @@ public record RecoveryKindRule(
                 kind,
                 rule.filter,
                 rule.settingName,
-                rule.rejectionReason,
+                rule.mayStart,
                 policy.scope().isObserveOnly(),
                 policy.durability().failoversPerHour());
     }
@@ -87,7 +88,7 @@ public record RecoveryKindRule(
                 kind,
                 Optional.of(filter),
                 filter.isOverride() ? policySettingName : settingName,
-                Optional.empty(),
+                Verdict.allowed(),
                 false,
                 0);
     }
@@ -95,16 +96,11 @@ public record RecoveryKindRule(
     private static RecoveryKindRule withoutClusterFilter(
             RecoveryKind kind, String settingName, boolean isEnabled, String rejectionReason) {
         return new RecoveryKindRule(
-                kind,
-                Optional.empty(),
-                settingName,
-                isEnabled ? Optional.empty() : Optional.of(rejectionReason),
-                false,
-                0);
+                kind, Optional.empty(), settingName, Verdict.refusedIf(!isEnabled, rejectionReason), false, 0);
     }
 
-    public RecoveryKindRule withRejectionReason(String reason) {
-        return new RecoveryKindRule(kind, filter, settingName, Optional.of(reason), isObserveOnly, failoversPerHour);
+    public RecoveryKindRule withVerdict(Verdict verdict) {
+        return new RecoveryKindRule(kind, filter, settingName, verdict, isObserveOnly, failoversPerHour);
     }
 
     /** The first filter entry that matches the cluster; empty if none does, or there is no filter. */

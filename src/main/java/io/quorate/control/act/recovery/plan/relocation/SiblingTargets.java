@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.health.Condition;
 import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.Use;
@@ -33,7 +34,8 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
         List<Member> eligible = new ArrayList<>();
         Map<InstanceKey, String> ineligible = new TreeMap<>();
         for (Member sibling : siblings(state)) {
-            ineligibilityReason(sibling, failedServer, state)
+            mayTakeReplicas(sibling, failedServer, state)
+                    .objection()
                     .ifPresentOrElse(reason -> ineligible.put(sibling.key(), reason), () -> eligible.add(sibling));
         }
         eligible.sort(bestFirst(state));
@@ -66,8 +68,7 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
                 .thenComparing(Member::key);
     }
 
-    private static Optional<String> ineligibilityReason(
-            Member sibling, Optional<Member> failedServer, RelocationState state) {
+    private static Verdict mayTakeReplicas(Member sibling, Optional<Member> failedServer, RelocationState state) {
         Topology topology = state.topology();
         Member source = topology.sourceOf(state.failed()).orElseThrow();
         ServerVerdict verdict = ServerVerdict.of(sibling, topology, state.now())
@@ -80,18 +81,21 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
                         .flatMap(failed -> IncompleteData.describeMissingRows(failed, source, topology))
                         .isPresent();
         boolean toleratesGaps = toleratesFilters || IncompleteData.isIntermediateWithPermanentGap(source, topology);
-        return verdict.obstacles(Use.SOURCE).stream()
-                .filter(reason -> !(toleratesFilters && reason.condition().isFilter()))
-                .filter(reason -> !(toleratesGaps && reason.condition() == Condition.GAP))
-                .map(ServerVerdict.Reason::text)
-                .findFirst()
-                .or(() -> failedServer
+        return Verdict.all(verdict.obstacles(Use.SOURCE).stream()
+                        .filter(reason ->
+                                !(toleratesFilters && reason.condition().isFilter()))
+                        .filter(reason -> !(toleratesGaps && reason.condition() == Condition.GAP))
+                        .map(reason -> Verdict.refused(reason.text())))
+                .and(() -> failedServer
                         .flatMap(Member::instance)
-                        .filter(failed -> !isAlike(failed, sibling.instance().orElseThrow()))
-                        .map(failed -> "its replication filters or server type differ from the failed server's"))
-                .or(() -> state.lastResort().isPromotionPrevented() && verdict.has(Condition.ERRANT_TRANSACTIONS)
-                        ? Optional.of("it has errant transactions (PreventLastResortPromotion)")
-                        : Optional.empty());
+                        .map(failed -> Verdict.refusedIf(
+                                !isAlike(failed, sibling.instance().orElseThrow()),
+                                "its replication filters or server type differ from the failed server's"))
+                        .orElseGet(() -> Verdict.unknown(
+                                "it cannot be compared with the failed server, which has never been probed")))
+                .and(() -> Verdict.refusedIf(
+                        state.lastResort().isPromotionPrevented() && verdict.has(Condition.ERRANT_TRANSACTIONS),
+                        "it has errant transactions (PreventLastResortPromotion)"));
     }
 
     private static boolean isAlike(Instance failed, Instance sibling) {

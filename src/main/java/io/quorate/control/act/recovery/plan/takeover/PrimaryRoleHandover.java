@@ -66,7 +66,8 @@ final class PrimaryRoleHandover {
         checkChannel(takeoverProbe.channelPortability());
         roles.ifPresentOrElse(
                 assigned -> checkDurability(assigned, pair, policy.recovery().durability()), this::checkSemiSync);
-        events.blockingReason()
+        events.mayMove()
+                .objection()
                 .ifPresentOrElse(
                         cause -> refuse(cause, "fix this problem, or turn moveScheduledEvents off for the cluster"),
                         () -> events.warning().ifPresent(notes::add));

@@ -16,6 +16,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -97,9 +98,8 @@ public final class SettingsAdjustment implements Procedure {
         PlanReport report = context.run(plan, context.guard(), context.writeGate(Readings.ofProbes(probedTopology)));
         progress.addParticipants(report);
         report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
-        if (report.guardRejection().isPresent()) {
-            return new ProcedureResult(
-                    failed("interrupted: " + report.guardRejection().get()), report.guardRejection());
+        if (report.mayContinue() instanceof Verdict.Objection objection) {
+            return new ProcedureResult(failed("interrupted: " + objection.reason()), objection);
         }
         if (!report.ranToCompletion()) {
             return unsuccessful("some steps failed; " + primary + " may be unchanged");
@@ -112,10 +112,10 @@ public final class SettingsAdjustment implements Procedure {
                         "NotMasterRecovery",
                         server.map(instance -> instance.binaryLog().coordinates())
                                 .orElse(BinlogCoordinates.NONE)),
-                Optional.empty());
+                Verdict.allowed());
     }
 
     private ProcedureResult unsuccessful(String reason) {
-        return new ProcedureResult(failed(reason), Optional.empty());
+        return new ProcedureResult(failed(reason), Verdict.allowed());
     }
 }

@@ -23,6 +23,7 @@ import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.ClaimPriority;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,9 +103,8 @@ final class RecoveryLifecycle {
             return refusal.get();
         }
         Procedure.ProcedureResult procedureResult = runProcedure(procedureFactory.apply(context));
-        if (procedureResult.interruption().isPresent() && !isCancelledWhileStillLeader()) {
-            return new RecoveryOutcome.Interrupted(
-                    request.uid(), procedureResult.interruption().get());
+        if (procedureResult.mayContinue() instanceof Verdict.Objection objection && !isCancelledWhileStillLeader()) {
+            return new RecoveryOutcome.Interrupted(request.uid(), objection.reason());
         }
         RecoveryRecord.Result result = procedureResult.result().withCost(costOf(procedureResult.result()));
         List<HookPoint> postHooks = postHooks(result);
@@ -137,6 +137,7 @@ final class RecoveryLifecycle {
             }
             if (isNewFailure) {
                 refusal = runVetoableHooks(HookPoint.ON_FAILURE_DETECTION, hookContext)
+                        .objection()
                         .map(reason -> notAttempted(reason, RefusalCode.WRONG_STATE));
             }
             refusal = refusal.or(registration::register);
@@ -163,57 +164,62 @@ final class RecoveryLifecycle {
             }
             // A resumed recovery skips the refusal check and the pre-recovery hooks if its predecessor may already have
             // changed servers.
-            Optional<RecoveryRecord.Result> refusalResult = request.inheritedIntent()
-                            .isPresent()
-                    ? Optional.empty()
-                    : procedure.refusal().or(() -> runPreHooks(procedure).map(procedure::failed));
+            Optional<RecoveryRecord.Result> refusalResult =
+                    request.inheritedIntent().isPresent()
+                            ? Optional.empty()
+                            : procedure
+                                    .refusal()
+                                    .or(() -> runPreHooks(procedure).objection().map(procedure::failed));
             return refusalResult
-                    .map(result -> new Procedure.ProcedureResult(result, Optional.empty()))
+                    .map(result -> new Procedure.ProcedureResult(result, Verdict.allowed()))
                     .orElseGet(procedure::run);
         } catch (RuntimeException e) {
             if (!shutdownGuard.allows()) {
                 throw e;
             }
             LOG.error("Recovery {} failed unexpectedly", request.uid(), e);
-            return new Procedure.ProcedureResult(procedure.failed(String.valueOf(e.getMessage())), Optional.empty());
+            return new Procedure.ProcedureResult(procedure.failed(String.valueOf(e.getMessage())), Verdict.allowed());
         }
     }
 
-    /** Runs the pre-recovery hooks. Returns the reason if a hook vetoes the recovery or the recovery is cancelled. */
-    private Optional<String> runPreHooks(Procedure procedure) {
+    /** Refuses if a hook vetoes the recovery or the recovery is cancelled. */
+    private Verdict runPreHooks(Procedure procedure) {
         for (HookPoint point : procedure.preHooks()) {
             hasRunPreFailoverHooks |= point == HookPoint.PRE_FAILOVER;
             HookContext values = procedure.hookValues(point, hookContext);
-            Optional<String> objection = ClaimPriority.of(kind()) == ClaimPriority.FAILOVER
+            Verdict verdict = ClaimPriority.of(kind()) == ClaimPriority.FAILOVER
                     ? runVetoableHooks(point, values)
                     : runVetoableHooksUntilCancelled(point, values);
-            if (objection.isPresent()) {
-                return objection;
+            if (!verdict.isAllowed()) {
+                return verdict;
             }
         }
-        return Optional.empty();
+        return Verdict.allowed();
     }
 
     /**
      * Runs the hooks, but kills them if the recovery is cancelled. A failover is then waiting for this recovery to end,
      * and the hooks must not act on the cluster behind its back.
      */
-    private Optional<String> runVetoableHooksUntilCancelled(HookPoint point, HookValues values) {
-        CompletableFuture<Optional<String>> veto = tasks.forkInterruptibly(() -> runVetoableHooks(point, values));
+    private Verdict runVetoableHooksUntilCancelled(HookPoint point, HookValues values) {
+        CompletableFuture<Verdict> veto = tasks.forkInterruptibly(() -> runVetoableHooks(point, values));
         try {
             context.waitUnlessPreempted(veto, Tasks.NO_LIMIT);
-            return context.preemption()
-                    .map(reason -> "cancelled before anything was changed: " + reason)
-                    .or(() -> tasks.await(veto));
+            return context.checkNotPreempted()
+                    .withReason(reason -> "cancelled before anything was changed: " + reason)
+                    .and(() -> tasks.await(veto));
         } finally {
             veto.cancel(/* mayInterruptIfRunning= */ true);
         }
     }
 
-    private Optional<String> runVetoableHooks(HookPoint point, HookValues values) {
+    private Verdict runVetoableHooks(HookPoint point, HookValues values) {
         return request.skipsHooks()
-                ? Optional.empty()
-                : runHooks(point, values).vetoReason().map(reason -> "vetoed by " + reason);
+                ? Verdict.allowed()
+                : runHooks(point, values)
+                        .vetoReason()
+                        .map(reason -> Verdict.refused("vetoed by " + reason))
+                        .orElseGet(Verdict::allowed);
     }
 
     private HookResult runHooks(HookPoint point, HookValues values) {
@@ -233,7 +239,7 @@ final class RecoveryLifecycle {
      */
     private boolean isCancelledWhileStillLeader() {
         return !request.isTakeover()
-                && context.preemption().isPresent()
+                && !context.checkNotPreempted().isAllowed()
                 && lease.and(shutdownGuard).allows();
     }
 
@@ -295,7 +301,7 @@ final class RecoveryLifecycle {
         if (points.isEmpty()
                 || !request.isTakeover()
                 || result.successor().isPresent()
-                || (context.preemption().isEmpty()
+                || (context.checkNotPreempted().isAllowed()
                         && context.probes()
                                 .probe(request.failure().key(), PROBE_TIMEOUT)
                                 .isPresent())) {

@@ -228,34 +228,31 @@ public final class RecoveryRunner {
     }
 
     /**
-     * Like {@link #preempt}, but also reports a request for the same server whose detection hooks
-     * are still running.
-     *
-     * @return a description of the work that still blocks the new recovery and should end shortly; empty if there is
-     *     none
+     * Like {@link #preempt}. Refuses while cancelled work, or the detection hooks of a request for the same server, are still
+     * running. Both should end shortly.
      */
-    public Optional<String> cancelAndFindObstacle(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
-        Optional<String> cancelledRecovery = preempt(failedServer, clusterName, kind);
+    public Verdict cancelAndCheckIdle(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
+        Verdict cancellation = preempt(failedServer, clusterName, kind);
         return requestsFor(failedServer)
                         .anyMatch(other -> history().recovery(other.uid()).isEmpty())
-                ? Optional.of(
+                ? Verdict.refused(
                         "its failure detection hooks are still running (" + HookPoint.ON_FAILURE_DETECTION.key() + ")")
-                : cancelledRecovery;
+                : cancellation;
     }
 
     /**
      * Cancels the takeovers and recoveries of a lower priority than this kind, so that a cluster without a primary does
      * not wait for them. Does not block.
      *
-     * @return a description of a cancelled recovery that the Raft log still shows as running; empty if there is none
+     * @return an objection while the Raft log still shows a cancelled recovery as running
      */
-    public Optional<String> preempt(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
+    public Verdict preempt(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
         List<RecoveryRecord> lowerRecoveries = history().running().stream()
                 .filter(other -> ClaimPriority.of(kind).preempts(ClaimPriority.of(other.kind()))
                         && Claim.covers(other, clusterName, failedServer))
                 .toList();
         if (lowerRecoveries.isEmpty()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         Set<String> blockingUids =
                 lowerRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
@@ -273,7 +270,7 @@ public final class RecoveryRunner {
                 .forEach(orphan -> services.log()
                         .propose(Abandonment.of(orphan, services.tasks().instant())));
         RecoveryRecord firstCancelled = lowerRecoveries.get(0);
-        return Optional.of("recovery " + firstCancelled.id() + " of "
+        return Verdict.refused("recovery " + firstCancelled.id() + " of "
                 + firstCancelled.failure().key() + " ("
                 + firstCancelled.failure().analysis() + ") was cancelled but is still running");
     }

@@ -66,7 +66,7 @@ final class Registration {
     }
 
     boolean isAllowed(RecoveryKind kind) {
-        return RecoveryGate.Decision.of(checks(kind)).isAllowed();
+        return Check.firstFailed(checks(kind)).isEmpty();
     }
 
     /**

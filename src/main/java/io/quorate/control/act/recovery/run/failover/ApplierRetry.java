@@ -48,7 +48,7 @@ final class ApplierRetry {
         }
         FailoverAborted.throwIfInterrupted(
                 context.run(Plan.of(new Stage("Restart the SQL threads after a lock conflict", steps)))
-                        .guardRejection());
+                        .mayContinue());
         return true;
     }
 

@@ -11,6 +11,7 @@ import io.quorate.control.act.recovery.run.BlockingClients;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,24 +37,21 @@ final class BlockedCandidates {
         this.deadline = context.startedAt().plus(context.policy().catchUpTimeout());
     }
 
-    /**
-     * Why the failover should not run this plan now, but wait until all I/O threads have stopped. That wait takes
-     * about a minute at most. Empty if waiting would not give a better plan.
-     */
-    Optional<String> reasonToAwaitIoThreads(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
+    /** Refuses if a wait until all I/O threads have stopped would give a better plan. That wait takes about a minute at most. */
+    Verdict mayRunNow(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
         if (plan.leavesTransactionsBehind()) {
-            return Optional.of("one replica has transactions that the others lack");
+            return Verdict.refused("one replica has transactions that the others lack");
         }
         List<RecoveryPlan> alternativePlans = measurement.connectingReplicas().stream()
                 .flatMap(key -> planIfUnblocked(failure, measurement, key).stream())
                 .toList();
         if (plan.promotesFilteredReplica()
                 && alternativePlans.stream().anyMatch(other -> !other.promotesFilteredReplica())) {
-            return Optional.of("the other candidates have replication filters");
+            return Verdict.refused("the other candidates have replication filters");
         }
         return isSuccessorBlocked(plan, measurement) && !alternativePlans.isEmpty()
-                ? Optional.of("the other candidates are blocked")
-                : Optional.empty();
+                ? Verdict.refused("the other candidates are blocked")
+                : Verdict.allowed();
     }
 
     /**
@@ -119,7 +117,7 @@ final class BlockedCandidates {
                     keys.stream().filter(key -> !blockages.containsKey(key)).toList();
             if (!unblockedKeys.isEmpty()
                     || hasDeadlinePassed()
-                    || returnPoll.evidence().isPresent()
+                    || !returnPoll.mayWait().isAllowed()
                     || context.mustStop()) {
                 return unblockedKeys;
             }

@@ -123,9 +123,9 @@ record CandidateRecheck(
                 context.probes().probeAll(replicas, PROBE_TIMEOUT).values();
         return probes.size() == replicas.size()
                 && probes.stream()
-                        .allMatch(replica -> WritabilityAdjustment.describeLoss(
+                        .allMatch(replica -> WritabilityAdjustment.checkNoLoss(
                                         server, replica, replica.channels().size() > 1)
-                                .isEmpty());
+                                .isAllowed());
     }
 
     /** The promotion's steps hold only what differed from the candidate's own settings, so those settings come first. */

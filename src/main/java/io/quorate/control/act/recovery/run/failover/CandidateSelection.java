@@ -12,10 +12,10 @@ import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -66,7 +66,7 @@ final class CandidateSelection {
                     .withoutRelayLogWait(notApplyingReplicas)
                     .planWithout(state.measurement.failures().keySet()));
             state.progress.addParticipants(report);
-            FailoverAborted.throwIfInterrupted(report.guardRejection());
+            FailoverAborted.throwIfInterrupted(report.mayContinue());
             Measurement earlier = state.measurement;
             state.measurement = earlier.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
             new IndirectReplicas(context, planner, state).dropSourcesThatLostTransactions(earlier);
@@ -123,14 +123,13 @@ final class CandidateSelection {
 
     /** Returns false if the plan should be carried out now. */
     private boolean waitForBetterCandidate(RecoveryPlan plan) throws FailoverAborted {
-        Optional<String> reason = blockedCandidates
-                .reasonToAwaitIoThreads(state.failure, plan, state.measurement)
-                .or(() -> livePrimary.unstoppedAcknowledgers().stream()
+        Verdict verdict = blockedCandidates
+                .mayRunNow(state.failure, plan, state.measurement)
+                .and(() -> Verdict.all(livePrimary.unstoppedAcknowledgers().stream()
                         .filter(replica -> !state.blockedReplicas.containsKey(replica))
-                        .findFirst()
-                        .map(replica -> replica + " could acknowledge further commits"));
-        if (reason.isPresent() && canAwaitIoThreads()) {
-            awaitIoThreadsInNextFreeze(reason.get());
+                        .map(replica -> Verdict.refused(replica + " could acknowledge further commits"))));
+        if (verdict instanceof Verdict.Objection objection && canAwaitIoThreads()) {
+            awaitIoThreadsInNextFreeze(objection.reason());
             return true;
         }
         List<ReplicaPosition> awaitedReplicas =
@@ -140,7 +139,7 @@ final class CandidateSelection {
         }
         try (FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn()) {
             blockedCandidates.awaitAnyUnblocked(awaitedReplicas, poll).forEach(state.blockedReplicas::remove);
-            FailoverAborted.throwIfPrimaryIsBack(poll.evidence());
+            FailoverAborted.throwIfPrimaryIsBack(poll.mayWait());
         }
         return true;
     }

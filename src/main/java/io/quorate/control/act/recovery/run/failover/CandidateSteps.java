@@ -74,7 +74,7 @@ final class CandidateSteps {
         }
         ServerStepsReport failedSteps = report.abortingFailure().orElseThrow();
         recordNotPromoted(failedSteps.describeState());
-        FailoverAborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
+        FailoverAborted.throwIfInterrupted(candidate.stepsReport.mayContinue());
         if (candidate.mayBeWritable || mayBeWritable(failedSteps)) {
             fencePossiblyWritableCandidate(failedSteps.key(), "it is unreachable");
         }
@@ -107,8 +107,7 @@ final class CandidateSteps {
         FailoverAborted.throwIfInterrupted(context.services()
                 .activity()
                 .fences()
-                .fenceCandidate(context, candidate, state.fencing().fence(candidate))
-                .objection());
+                .fenceCandidate(context, candidate, state.fencing().fence(candidate)));
     }
 
     void recordNotPromoted(String reason) {

@@ -14,6 +14,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSync;
+import io.quorate.model.Verdict;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,35 +42,37 @@ final class CommitCheck {
     }
 
     /**
-     * Describes a global read lock that blocks the new primary's commits; empty if there is none. Queries the server
+     * Objects if a global read lock blocks the new primary's commits. Queries the server
      * only if it was blocked before its promotion.
      */
-    Optional<String> describeBlockingLock(Measurement beforePromotion) {
+    Verdict checkNoLock(Measurement beforePromotion) {
         return Optional.ofNullable(beforePromotion.positions().get(primary))
                 .filter(position -> position.blockage().isPresent())
                 .flatMap(position -> Blockages.find(position, context))
                 .filter(Blockage.GLOBAL_READ_LOCK::equals)
-                .map(lock -> cannotCommitMessage(lock.describe() + ". End the backup or kill its session"));
+                .map(lock -> cannotCommitMessage(lock.describe() + ". End the backup or kill its session"))
+                .map(Verdict::refused)
+                .orElseGet(Verdict::allowed);
     }
 
     /**
-     * Explains why commits would hang for lack of semi-sync acknowledgements; empty if they would not.
+     * Objects if commits would hang for lack of semi-sync acknowledgements.
      *
      * @param expectsReplicas whether a replica was just started below the primary, or may be started at any moment
      */
-    Optional<String> describeMissingAcknowledgements(boolean expectsReplicas) {
+    Verdict checkAcknowledgements(boolean expectsReplicas) {
         Deadline deadline = tasks.deadline(expectsReplicas ? REGISTRATION_TIMEOUT : Duration.ZERO);
         while (true) {
             Optional<Instance> server = probe();
             if (server.isEmpty()) {
-                return Optional.of(cannotCommitMessage("it stopped answering"));
+                return Verdict.unknown(cannotCommitMessage("it stopped answering"));
             }
             SemiSync semiSync = server.get().semiSync();
             if (SemiSyncVerdict.of(semiSync).canCommit()) {
-                return Optional.empty();
+                return Verdict.allowed();
             }
             if (deadline.isExpired()) {
-                return Optional.of(cannotCommitMessage("semi-sync needs "
+                return Verdict.refused(cannotCommitMessage("semi-sync needs "
                         + Plurals.of(semiSync.waitForReplicas(), "acknowledging replica") + " and has "
                         + semiSync.sourceClients() + ". " + describeResumption()));
             }

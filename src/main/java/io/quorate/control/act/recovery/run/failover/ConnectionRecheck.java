@@ -72,8 +72,7 @@ final class ConnectionRecheck {
         }
         // A reconnect stops the I/O thread, so commit the intent first. If this node then dies, the next leader
         // restarts the thread.
-        Optional<String> commitError = intent.awaitCommit();
-        return commitError.isPresent() ? Optional.empty() : forceReconnects(replicas);
+        return intent.awaitCommit().isAllowed() ? forceReconnects(replicas) : Optional.empty();
     }
 
     /** The replicas that fail to connect to the primary, lowest latency first. */

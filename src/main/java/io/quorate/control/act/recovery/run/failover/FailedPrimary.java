@@ -112,43 +112,44 @@ final class FailedPrimary {
         }
     }
 
-    /**
-     * Evidence that the primary is back with its data: either the other nodes voted that it is reachable, or it
-     * replied to this node's ping. A wiped or restored server at the same address does not count.
-     */
-    Optional<String> evidenceOfReturn() {
-        Optional<String> votes = context.services().votesAgainstFailure().apply(request.failure());
-        if (votes.isPresent() && !request.isForced() && !request.primaryMayBeRunning()) {
-            return evidenceIfSameServer(votes.get());
-        }
-        return isReachable() ? evidenceIfSameServer(key + " is reachable again") : Optional.empty();
+    private boolean ignoresVotes() {
+        return request.isForced() || request.primaryMayBeRunning();
     }
 
     /**
-     * Like {@code evidenceOfReturn()}, but also accepts a replica's new connection to the primary as evidence.
+     * Refuses if the primary is back with its data: either the other nodes voted that it is reachable, or it
+     * replied to this node's ping. A wiped or restored server at the same address does not count.
+     */
+    Verdict checkStillDown() {
+        Optional<String> votes = context.services().votesAgainstFailure().apply(request.failure());
+        if (votes.isPresent() && !ignoresVotes()) {
+            return refuseIfSameServer(votes.get());
+        }
+        return isReachable() ? refuseIfSameServer(key + " is reachable again") : Verdict.allowed();
+    }
+
+    /**
+     * Like {@code checkStillDown()}, but also accepts a replica's new connection to the primary as evidence.
      *
      * @param reconnectedReplica a replica that has connected to the primary's address since the diagnosis
      */
-    Optional<String> evidenceOfReturn(Optional<InstanceKey> reconnectedReplica) {
+    Verdict checkStillDown(Optional<InstanceKey> reconnectedReplica) {
         return reconnectedReplica.isPresent() && !request.primaryMayBeRunning()
-                ? evidenceIfSameServer(reconnectedReplica.get() + " is connected to " + key + " again")
-                : evidenceOfReturn();
+                ? refuseIfSameServer(reconnectedReplica.get() + " is connected to " + key + " again")
+                : checkStillDown();
     }
 
-    /**
-     * Forces a reconnect if the replicas' connection errors may be older than the failure. Returns the evidence if that
-     * shows the primary to be up.
-     */
-    Optional<String> recheckReplicas(Measurement measurement, IntentWriter intent) throws FailoverAborted {
+    /** Forces a reconnect if the replicas' connection errors may be older than the failure. Refuses if the primary is up. */
+    Verdict recheckReplicas(Measurement measurement, IntentWriter intent) throws FailoverAborted {
         Optional<InstanceKey> reconnectedReplica = new ConnectionRecheck(context).run(measurement, intent);
-        return reconnectedReplica.isPresent() ? evidenceOfReturn(reconnectedReplica) : Optional.empty();
+        return reconnectedReplica.isPresent() ? checkStillDown(reconnectedReplica) : Verdict.allowed();
     }
 
     /**
-     * Returns the evidence unless the server at the primary's address was wiped, restored or replaced. A server that
+     * Refuses unless the server at the primary's address was wiped, restored or replaced. A server that
      * cannot be probed is assumed to be the same primary.
      */
-    private Optional<String> evidenceIfSameServer(String evidence) {
+    private Verdict refuseIfSameServer(String evidence) {
         Optional<ServerIdentity> previousIdentity =
                 request.topology().member(key).flatMap(Member::instance).map(ServerIdentity::of);
         Optional<Instance> currentInstance = context.probes().probe(key, IDENTITY_PROBE_LIMIT);
@@ -156,12 +157,12 @@ final class FailedPrimary {
                 .flatMap(identity -> currentInstance.map(identity::matches))
                 .orElse(true);
         if (hasSameIdentity && currentInstance.filter(this::hasLostTransactions).isEmpty()) {
-            return Optional.of(evidence);
+            return Verdict.refused(evidence);
         }
         if (!isMissingDataReported.getAndSet(true)) {
             context.record("the server at " + key + " lacks the failed primary's data; the failover continues");
         }
-        return Optional.empty();
+        return Verdict.allowed();
     }
 
     /**
@@ -197,7 +198,7 @@ final class FailedPrimary {
      */
     final class ReturnPoll implements StepGuard, AutoCloseable {
 
-        private volatile Optional<String> evidence = Optional.empty();
+        private volatile Verdict isStillDown = Verdict.allowed();
         private volatile boolean isClosed;
 
         private void pollOnce() {
@@ -205,18 +206,13 @@ final class FailedPrimary {
                 return;
             }
             try {
-                evidence = evidenceOfReturn();
+                isStillDown = checkStillDown();
             } catch (RuntimeException e) {
                 LOG.warn("Failed to check whether {} is back; retrying", key, e);
             }
-            if (evidence.isEmpty()) {
+            if (isStillDown.isAllowed()) {
                 tasks.schedule(POLL_INTERVAL, this::pollOnce);
             }
-        }
-
-        /** Evidence that the primary is back. Once present, the value does not change. */
-        Optional<String> evidence() {
-            return evidence;
         }
 
         @Override
@@ -224,9 +220,10 @@ final class FailedPrimary {
             return Verdict.allowed();
         }
 
+        /** Refuses for good once the primary is back. */
         @Override
         public Verdict mayWait() {
-            return evidence.map(Verdict::refused).orElseGet(Verdict::allowed);
+            return isStillDown;
         }
 
         @Override
@@ -282,12 +279,12 @@ final class FailedPrimary {
     }
 
     /**
-     * Runs the fencing hooks and returns their veto, if any. The hooks run only once per failover, even if further
+     * Runs the fencing hooks, which may refuse. The hooks run only once per failover, even if further
      * candidates are tried.
      */
-    Optional<String> runFencingHooks(InstanceKey successor) {
+    Verdict runFencingHooks(InstanceKey successor) {
         if (request.skipsHooks() || haveHooksRun) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         haveHooksRun = true;
         HookContext values = HookContexts.beforeRecovery(
@@ -296,7 +293,9 @@ final class FailedPrimary {
                         successor, HookContexts.aliasOf(request.topology().member(successor)), Optional.empty()));
         return context.hooks()
                 .run(HookPoint.FENCING, values, event -> event.timelineStep().ifPresent(context::record))
-                .vetoReason();
+                .vetoReason()
+                .map(Verdict::refused)
+                .orElseGet(Verdict::allowed);
     }
 
     private ClusterPolicy currentPolicy() {

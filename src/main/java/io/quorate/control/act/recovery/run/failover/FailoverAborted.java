@@ -1,9 +1,9 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.control.act.recovery.plan.Refusal;
+import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Ends a {@link PrimaryFailover} without a new primary, and names what is safe to undo. */
 final class FailoverAborted extends Exception {
@@ -23,21 +23,21 @@ final class FailoverAborted extends Exception {
 
     private final Undo undo;
     private final transient List<String> reasons;
-    private final transient Optional<String> interruption;
+    private final transient Verdict mayContinue;
 
     FailoverAborted(Undo undo, String reason) {
-        this(undo, List.of(reason), Optional.empty());
+        this(undo, List.of(reason), Verdict.allowed());
     }
 
     FailoverAborted(Undo undo, Refusal refusal) {
-        this(undo, reasonsFor(refusal), Optional.empty());
+        this(undo, reasonsFor(refusal), Verdict.allowed());
     }
 
-    private FailoverAborted(Undo undo, List<String> reasons, Optional<String> interruption) {
+    private FailoverAborted(Undo undo, List<String> reasons, Verdict mayContinue) {
         super(String.join("; ", reasons), null, false, false);
         this.undo = undo;
         this.reasons = reasons;
-        this.interruption = interruption;
+        this.mayContinue = mayContinue;
     }
 
     /**
@@ -45,12 +45,12 @@ final class FailoverAborted extends Exception {
      * nothing is undone.
      */
     static FailoverAborted interrupted(String reason) {
-        return new FailoverAborted(Undo.REPLICAS_ONLY, List.of("interrupted: " + reason), Optional.of(reason));
+        return new FailoverAborted(Undo.REPLICAS_ONLY, List.of("interrupted: " + reason), Verdict.refused(reason));
     }
 
-    static void throwIfInterrupted(Optional<String> reason) throws FailoverAborted {
-        if (reason.isPresent()) {
-            throw interrupted(reason.get());
+    static void throwIfInterrupted(Verdict mayContinue) throws FailoverAborted {
+        if (mayContinue instanceof Verdict.Objection objection) {
+            throw interrupted(objection.reason());
         }
     }
 
@@ -62,9 +62,9 @@ final class FailoverAborted extends Exception {
                         + "; restarting the I/O threads; no replica is promoted");
     }
 
-    static void throwIfPrimaryIsBack(Optional<String> evidence) throws FailoverAborted {
-        if (evidence.isPresent()) {
-            throw primaryIsBack(evidence.get());
+    static void throwIfPrimaryIsBack(Verdict isStillDown) throws FailoverAborted {
+        if (isStillDown instanceof Verdict.Objection evidence) {
+            throw primaryIsBack(evidence.reason());
         }
     }
 
@@ -84,8 +84,8 @@ final class FailoverAborted extends Exception {
         return reasons;
     }
 
-    /** Why the failover was interrupted (lost lease or cancellation); empty if the failover itself decided to stop. */
-    Optional<String> interruption() {
-        return interruption;
+    /** Refuses after a lost lease or a cancellation. Allows the rollback if the failover itself decided to stop. */
+    Verdict mayContinue() {
+        return mayContinue;
     }
 }

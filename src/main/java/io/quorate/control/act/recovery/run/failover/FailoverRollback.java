@@ -7,6 +7,7 @@ import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -19,8 +20,8 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
     /** If this node may no longer change servers, the next leader resumes the failover. */
     ProcedureResult run(FailoverAborted aborted, FailoverPhase phase) {
         aborted.reasons().forEach(state::recordError);
-        if (aborted.interruption().isPresent()) {
-            return new ProcedureResult(state.progress.failureResult(), aborted.interruption());
+        if (!aborted.mayContinue().isAllowed()) {
+            return new ProcedureResult(state.progress.failureResult(), aborted.mayContinue());
         }
         InstanceKey primary = context.intent().current().primary();
         boolean isReplaced = !primary.equals(state.failure.failed());
@@ -29,7 +30,7 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
             state.publish(primary, Optional.empty());
             state.progress.lostReplicas().remove(primary);
         }
-        Optional<String> interruption = converge(isReplaced).or(() -> livePrimary.restoreWrites(aborted.undo(), phase));
+        Verdict mayContinue = converge(isReplaced).and(() -> livePrimary.restoreWrites(aborted.undo(), phase));
 
         return new ProcedureResult(
                 isReplaced
@@ -38,7 +39,7 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
                                 HookContexts.aliasOf(
                                         context.request().topology().member(primary)))
                         : state.progress.failureResult(),
-                interruption);
+                mayContinue);
     }
 
     /** The interrupted attempt has published its successor, but has not recorded the replicas that it could not reach. Some may be back. */
@@ -61,8 +62,8 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
         }
     }
 
-    /** Returns why the steps were interrupted, if they were. */
-    private Optional<String> converge(boolean isReplaced) {
+    /** Objects if the steps were interrupted. */
+    private Verdict converge(boolean isReplaced) {
         boolean hasDiscardedRelayLogs =
                 !isReplaced && state.required.addDiscardedRelayLogs(state.failure, state.measurement);
         context.intent().proposeAdditions();
@@ -84,8 +85,8 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
             state.progress.clearParticipants();
         }
         if (result.isComplete() && !isReplaced && state.fencedCandidates.isEmpty()) {
-            return result.interruption().or(() -> new SkippedAcknowledgements(context, state).releaseCommits());
+            return result.mayContinue().and(() -> new SkippedAcknowledgements(context, state).releaseCommits());
         }
-        return result.interruption();
+        return result.mayContinue();
     }
 }

@@ -51,7 +51,7 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
         record = new RelaxedSyncing(original, context.tasks().instant());
         commit(Optional.of(record));
         PlanReport report = context.run(setSyncing(CommitSyncing.RELAXED));
-        FailoverAborted.throwIfInterrupted(report.guardRejection());
+        FailoverAborted.throwIfInterrupted(report.mayContinue());
         if (report.ranToCompletion()) {
             try (FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn()) {
                 awaitBacklog(holder, poll);
@@ -139,7 +139,7 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
                     lastExecuted = status.executed();
                     nextCheck = context.tasks().deadline(CHECK_INTERVAL);
                 }
-            } while (poll.evidence().isEmpty() && !context.mustStop() && context.sleepUnlessPreempted(POLL_INTERVAL));
+            } while (poll.mayWait().isAllowed() && !context.mustStop() && context.sleepUnlessPreempted(POLL_INTERVAL));
         } catch (ServerException e) {
             context.record("the catch-up of " + key() + " continues with syncing: " + e.getMessage());
         }
@@ -182,11 +182,10 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
 
     /** @param record empty to remove the entry */
     private void commit(Optional<RelaxedSyncing> record) throws FailoverAborted {
-        FailoverAborted.throwIfInterrupted(context.guard().check().objection());
+        FailoverAborted.throwIfInterrupted(context.guard().check());
         RecoveryRecords records = context.records();
         FailoverAborted.throwIfInterrupted(context.tasks()
                 .await(record.map(entry -> records.put(key(), entry))
-                        .orElseGet(() -> records.remove(key(), RelaxedSyncing.class)))
-                .objection());
+                        .orElseGet(() -> records.remove(key(), RelaxedSyncing.class))));
     }
 }

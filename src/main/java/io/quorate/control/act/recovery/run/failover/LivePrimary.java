@@ -26,6 +26,7 @@ import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
@@ -121,8 +122,8 @@ final class LivePrimary {
             recordWritesToRestore(startedAt);
         }
         PlanReport report = context.run(readOnlyPlan());
-        if (report.guardRejection().isPresent()) {
-            throw FailoverAborted.interrupted(report.guardRejection().get());
+        if (report.mayContinue() instanceof Verdict.Objection objection) {
+            throw FailoverAborted.interrupted(objection.reason());
         }
         if (report.failures().isEmpty()) {
             hasStoppedWrites = true;
@@ -182,7 +183,7 @@ final class LivePrimary {
         }
         state.recordError(failure.failed() + " was still writable, so the successor may lack its last commits");
         PlanReport report = context.run(state.fencing().setReturnedPrimaryReadOnly());
-        FailoverAborted.throwIfInterrupted(report.guardRejection());
+        FailoverAborted.throwIfInterrupted(report.mayContinue());
         report.failures()
                 .forEach(steps -> state.recordError(failure.failed()
                         + " could not be set read-only and may still accept writes: " + steps.describeState()));
@@ -240,28 +241,28 @@ final class LivePrimary {
 
     /**
      * Restores the writes that a failover without a successor has stopped, because a faulty primary is better than none.
-     * Returns why the steps were interrupted, if they were.
+     * Objects if the steps were interrupted.
      *
      * @param phase the phase in which the failover has ended
      */
-    Optional<String> restoreWrites(Undo undo, FailoverPhase phase) {
+    Verdict restoreWrites(Undo undo, FailoverPhase phase) {
         PausedWrites writes = new PausedWrites(context);
         if (!undo.restoresWrites() && phase.mayHaveResetCandidate()) {
             // The failover's error tells the operator to use its candidate.
             writes.cancel();
-            return Optional.empty();
+            return Verdict.allowed();
         }
         Instance closed = closedByPredecessor().orElse(null);
         if (closed != null) {
             state.hasPrimaryReturnedLate = true;
-            return recordClosure(writes, closed).or(() -> restoreRecordedWrites(writes));
+            return recordClosure(writes, closed).and(() -> restoreRecordedWrites(writes));
         }
         if (!undo.restoresWrites() && !state.hasPrimaryReturnedLate) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         return restoreFaultyPrimary(writes)
-                .or(() -> state.hasPrimaryReturnedLate ? recordLateReturn(writes) : recordWritableRestart(writes))
-                .or(() -> restoreRecordedWrites(writes));
+                .and(() -> state.hasPrimaryReturnedLate ? recordLateReturn(writes) : recordWritableRestart(writes))
+                .and(() -> restoreRecordedWrites(writes));
     }
 
     /** The primary, if an interrupted attempt may have set it read-only on its return. That attempt has left no record of it. */
@@ -280,7 +281,7 @@ final class LivePrimary {
     }
 
     /** Leaves the primary to an operator if nothing shows whether that attempt has also disabled its semi-sync. */
-    private Optional<String> recordClosure(PausedWrites writes, Instance closed) {
+    private Verdict recordClosure(PausedWrites writes, Instance closed) {
         Topology topology = request.topology();
         Member primary = topology.member(closed.key()).orElseThrow();
         boolean wasSeenWritable =
@@ -292,13 +293,13 @@ final class LivePrimary {
                 && !context.policy().durability().isManaged()
                 && topology.replicasOf(closed.key()).stream()
                         .anyMatch(replica -> SemiSyncCluster.semiSync(replica).replicaEnabled());
-        return isSemiSyncUnknown ? Optional.empty() : writes.commit(context.firstAttemptAt(), needsSemiSync);
+        return isSemiSyncUnknown ? Verdict.allowed() : writes.commit(context.firstAttemptAt(), needsSemiSync);
     }
 
     /** Needs no probe, which a primary that cannot commit or refuses clients may not answer. */
-    private Optional<String> restoreFaultyPrimary(PausedWrites writes) {
+    private Verdict restoreFaultyPrimary(PausedWrites writes) {
         if (!mayBeReadOnly || !(request.primaryCannotWrite() || request.primaryRefusesClients())) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         PausedWrites.Result result =
                 writes.restore(state.fencing().restoreWrites(mayBeOffline), context.guard(), Duration.ZERO);
@@ -306,20 +307,20 @@ final class LivePrimary {
         if (!result.isRestored()) {
             state.recordError(result.description());
         }
-        return result.interruption();
+        return result.mayContinue();
     }
 
     /** Setting a returned primary read-only suspends its semi-sync if commits are waiting, and may fail to restore it. */
-    private Optional<String> recordLateReturn(PausedWrites writes) {
+    private Verdict recordLateReturn(PausedWrites writes) {
         Member primary = request.topology().member(state.failure.failed()).orElse(null);
         if (primary == null) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         Instance before =
                 primary.instance().filter(server -> !server.isReadOnly()).orElse(null);
         Instant seenAt = primary.observation().lastSeen().orElse(null);
         if (before == null || seenAt == null) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         Instant since = state.primaryWritableAt
                 .flatMap(writableAt -> afterWritableRestart(before, seenAt, writableAt))
@@ -328,19 +329,20 @@ final class LivePrimary {
     }
 
     /** The tag of a forced failover can predate the process that the failover has set read-only. */
-    private Optional<String> recordWritableRestart(PausedWrites writes) {
+    private Verdict recordWritableRestart(PausedWrites writes) {
         Observation last = request.topology()
                 .member(state.failure.failed())
                 .map(Member::observation)
                 .orElse(null);
         if (last == null || last.instance().isEmpty() || last.lastSeen().isEmpty()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         Instance before = last.instance().get();
         return state.primaryWritableAt
                 .flatMap(writableAt ->
                         afterWritableRestart(before, last.lastSeen().get(), writableAt))
-                .flatMap(since -> writes.commit(since, before.semiSync().sourceEnabled()));
+                .map(since -> writes.commit(since, before.semiSync().sourceEnabled()))
+                .orElseGet(Verdict::allowed);
     }
 
     /**
@@ -370,12 +372,12 @@ final class LivePrimary {
         return Optional.of(tasks.instant());
     }
 
-    private Optional<String> restoreRecordedWrites(PausedWrites writes) {
+    private Verdict restoreRecordedWrites(PausedWrites writes) {
         if (!request.primaryMayBeRunning() && !state.hasPrimaryReturnedLate) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         Optional<PausedWrites.Result> result = writes.restoreIfRecorded(state.failure.topology());
         result.map(PausedWrites.Result::description).ifPresent(state::recordError);
-        return result.flatMap(PausedWrites.Result::interruption);
+        return result.map(PausedWrites.Result::mayContinue).orElseGet(Verdict::allowed);
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.health.SemiSyncCluster;
@@ -136,19 +137,18 @@ final class LossReport {
         return risks.stream().map(CommitRisk::description).toList();
     }
 
-    /** Stores the tag, if there is a risk, and waits for the commit. Returns the reason if the commit fails. */
-    Optional<String> commit() {
+    /** Stores the tag, if there is a risk, and waits for the commit.  */
+    Verdict commit() {
         Optional<LostCommits> loss = risks.stream()
                 .map(CommitRisk::certainty)
                 .max(Comparator.naturalOrder())
                 .map(certainty -> new LostCommits(certainty, context.request().uid()));
         if (loss.isEmpty() || loss.equals(context.records().of(successor).get(LostCommits.class))) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         return context.tasks()
                 .await(context.records().put(successor, loss.get()))
-                .objection()
-                .map(reason -> "the loss of commits is not recorded: " + reason);
+                .withReason(reason -> "the loss of commits is not recorded: " + reason);
     }
 
     /**

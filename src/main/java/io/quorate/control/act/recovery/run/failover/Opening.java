@@ -113,7 +113,7 @@ final class Opening {
                 isOldPrimary
                         ? state.fencing().setReturnedPrimaryReadOnly()
                         : state.fencing().fence(server));
-        FailoverAborted.throwIfInterrupted(report.guardRejection());
+        FailoverAborted.throwIfInterrupted(report.mayContinue());
         if (!report.failures().isEmpty() && isOldPrimary && !candidate.mayBeWritable) {
 
             throw new FailoverAborted(
@@ -132,7 +132,7 @@ final class Opening {
                 .flatMap(ServerStepsReport::failure)
                 .filter(step -> candidate.mayBeWritable || step.outcome().isEffectUnknown())
                 .isPresent();
-        if (!isInDoubt || report.guardRejection().isPresent()) {
+        if (!isInDoubt || !report.mayContinue().isAllowed()) {
             return report;
         }
         Optional<Plan> remainingSteps =
@@ -141,7 +141,7 @@ final class Opening {
             return report;
         }
         PlanReport second = attempt(remainingSteps.get());
-        return second.ranToCompletion() || second.guardRejection().isPresent() ? second : report;
+        return second.ranToCompletion() || !second.mayContinue().isAllowed() ? second : report;
     }
 
     /** Whether giving up the candidate would leave the cluster without a primary. */

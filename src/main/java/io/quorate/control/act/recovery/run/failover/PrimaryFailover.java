@@ -119,7 +119,7 @@ public final class PrimaryFailover implements Procedure {
     private ProcedureResult failOver() throws FailoverAborted {
         EarlierCandidates earlier = new EarlierCandidates(context, planner, state);
         if (earlier.mayResume() instanceof Verdict.Objection objection) {
-            return new ProcedureResult(failed("nothing was changed: " + objection.reason()), Optional.empty());
+            return new ProcedureResult(failed("nothing was changed: " + objection.reason()), Verdict.allowed());
         }
         ChosenCandidate promoted = earlier.findPromoted().orElse(null);
         if (promoted != null) {
@@ -152,10 +152,10 @@ public final class PrimaryFailover implements Procedure {
 
     /** The intent then keeps naming the fenced candidate, whose promotion is completed if it proves to have taken writes. */
     private void abortIfPrimaryHasStayed() throws FailoverAborted {
-        Optional<String> evidence = state.hasPrimaryReturnedLate ? oldPrimary.evidenceOfReturn() : Optional.empty();
-        if (evidence.isPresent()) {
+        if (state.hasPrimaryReturnedLate && oldPrimary.checkStillDown() instanceof Verdict.Objection evidence) {
             throw new FailoverAborted(
-                    Undo.RESTORE_WRITES, "the primary came back: " + evidence.get() + "; no other replica is promoted");
+                    Undo.RESTORE_WRITES,
+                    "the primary came back: " + evidence.reason() + "; no other replica is promoted");
         }
     }
 
@@ -175,13 +175,12 @@ public final class PrimaryFailover implements Procedure {
         Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
         state.failure = state.failure.withReprobedPositions(measurement.positions());
         Optional<InstanceKey> reconnectedReplica = state.failure.reconnectedReplica();
-        CompletionStage<Optional<String>> returnCheck =
-                tasks.fork(() -> oldPrimary.evidenceOfReturn(reconnectedReplica));
+        CompletionStage<Verdict> returnCheck = tasks.fork(() -> oldPrimary.checkStillDown(reconnectedReplica));
         state.blockedReplicas.putAll(
                 Blockages.findAndRecord(measurement.positions().values(), context));
         state.failure = state.failure.withReprobedPositions(
                 measurement.withBlockages(state.blockedReplicas).positions());
-        Optional<String> evidence = tasks.await(returnCheck);
+        Verdict isStillDown = tasks.await(returnCheck);
         Preparation preparation = planner.prepare(state.failure, measurement.failures());
         if (preparation instanceof Freeze plannedFreeze) {
             state.freeze = plannedFreeze;
@@ -190,11 +189,11 @@ public final class PrimaryFailover implements Procedure {
             }
         }
         // The recheck may stop a replica, which needs an intent.
-        if (evidence.isEmpty() && (expected instanceof Freeze || preparation instanceof Freeze)) {
-            evidence = oldPrimary.recheckReplicas(measurement, intentWriter);
+        if (isStillDown.isAllowed() && (expected instanceof Freeze || preparation instanceof Freeze)) {
+            isStillDown = oldPrimary.recheckReplicas(measurement, intentWriter);
         }
-        if (evidence.isPresent()) {
-            throw primaryBackBeforeFreeze(evidence.get());
+        if (isStillDown instanceof Verdict.Objection evidence) {
+            throw primaryBackBeforeFreeze(evidence.reason());
         }
         if (preparation instanceof Refusal refusal) {
             throw new FailoverAborted(
@@ -264,11 +263,12 @@ public final class PrimaryFailover implements Procedure {
             report = context.runGuarded(candidate.plan.catchUp(), poll.and(watch));
         }
 
-        Optional<String> evidence = poll.evidence();
-        if (!report.ranToCompletion() && report.guardRejection().isEmpty() && evidence.isPresent()) {
+        if (!report.ranToCompletion()
+                && report.mayContinue().isAllowed()
+                && poll.mayWait() instanceof Verdict.Objection evidence) {
             state.progress.addParticipants(report);
 
-            throw FailoverAborted.primaryIsBack(evidence.get());
+            throw FailoverAborted.primaryIsBack(evidence.reason());
         }
         Optional<Measurement> measurementAfterStall = watch.alternativeMeasurement();
         if (!report.ranToCompletion() && measurementAfterStall.isPresent()) {
@@ -313,14 +313,13 @@ public final class PrimaryFailover implements Procedure {
         if (!livePrimary.hasStoppedWrites()) {
             oldPrimary.waitForIsolatedPrimaryToBeFenced(state.measurement);
         }
-        Optional<String> veto = oldPrimary.runFencingHooks(candidate.key());
-        if (veto.isPresent()) {
+        if (oldPrimary.runFencingHooks(candidate.key()) instanceof Verdict.Objection veto) {
             throw new FailoverAborted(
                     Undo.RESTORE_WRITES,
-                    state.failure.failed() + " is not fenced and may accept writes: vetoed by " + veto.get()
+                    state.failure.failed() + " is not fenced and may accept writes: vetoed by " + veto.reason()
                             + "; restarting the replicas' I/O threads; no replica is promoted");
         }
-        FailoverAborted.throwIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
+        FailoverAborted.throwIfPrimaryIsBack(oldPrimary.checkStillDown());
         return true;
     }
 
@@ -347,8 +346,9 @@ public final class PrimaryFailover implements Procedure {
         }
         candidate.executedGtids = status.executed();
         candidate.lossDescription = unavailableTransactions
-                .describe(state.failure, state.measurement, position)
-                .or(() -> state.required.describeMissing(position, state.measurement));
+                .check(state.failure, state.measurement, position)
+                .and(() -> state.required.check(position, state.measurement))
+                .objection();
         Optional<Refusal> refusal =
                 candidate.lossDescription.flatMap(loss -> planner.refusalForKnownLoss(state.failure, key, loss));
         if (refusal.isPresent()) {
@@ -363,7 +363,7 @@ public final class PrimaryFailover implements Procedure {
             return false;
         }
         if (returnCheck.isExpired()) {
-            FailoverAborted.throwIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
+            FailoverAborted.throwIfPrimaryIsBack(oldPrimary.checkStillDown());
         }
         FailoverAborted.throwIfInterrupted(new LossReport(context, state.failure, candidate).commit());
         return candidateSteps.reset(candidate, steps.subList(stopCount, steps.size()));
@@ -409,10 +409,10 @@ public final class PrimaryFailover implements Procedure {
             losses.add(
                     Certainty.KNOWN, unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
         }
-        Optional<String> interruption = repointResult.interruption().or(losses::commit);
+        Verdict mayContinue = repointResult.mayContinue().and(losses::commit);
         candidate
                 .executedGtids
-                .filter(held -> interruption.isEmpty() && losses.rulesOutLoss(state.measurement))
+                .filter(held -> mayContinue.isAllowed() && losses.rulesOutLoss(state.measurement))
                 .ifPresent(held -> context.propose(
                         new PromotionChanges(request, context.policy()).forProvenFailover(held, context.services())));
         return new ProcedureResult(
@@ -421,7 +421,7 @@ public final class PrimaryFailover implements Procedure {
                         .withCost(new FailoverCost(context, state, candidate).of(losses, unmeasured))
                         .withFailure(losses.descriptions())
                         .withFailure(candidate.unprotectedWrites.stream().toList()),
-                interruption);
+                mayContinue);
     }
 
     // Early exits

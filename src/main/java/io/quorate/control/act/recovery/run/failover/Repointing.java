@@ -30,6 +30,7 @@ import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
@@ -114,10 +115,10 @@ final class Repointing {
         rememberPromotionPoint(key -> moveOutcome.report().servers().stream()
                 .anyMatch(steps -> steps.key().equals(key) && steps.failure().isEmpty()));
         RecoveryConvergence.Result convergence = convergeUnplannedServers();
-        Optional<String> interruption = moveOutcome.report().guardRejection().or(convergence::interruption);
-        if (interruption.isPresent()) {
-            progress.addError("not all replicas were repointed: " + interruption.get());
-            return new ProcedureResult(result(binlogEnd), interruption);
+        Verdict mayContinue = moveOutcome.report().mayContinue().and(convergence::mayContinue);
+        if (mayContinue instanceof Verdict.Objection objection) {
+            progress.addError("not all replicas were repointed: " + objection.reason());
+            return new ProcedureResult(result(binlogEnd), mayContinue);
         }
 
         CompletionStage<List<String>> commitProblems = commits.startCommitCheck(
@@ -137,14 +138,14 @@ final class Repointing {
         recordOutcome();
         context.propose(changes.downtimes(progress.lostReplicas().keySet(), tasks.instant()));
         CompletionStage<Void> retriesStored = moves.retryLater(pendingRetries);
-        interruption = detachLostReplicas();
+        mayContinue = detachLostReplicas();
         tasks.await(retriesStored);
         if (!pendingRetries.isEmpty()) {
             // A deposed leader cannot store the retries, so the next leader must resume the recovery.
-            interruption = interruption.or(() -> context.lease().check().objection());
+            mayContinue = mayContinue.and(context.lease()::check);
         }
         enableEvents();
-        return new ProcedureResult(commits.withProblems(result(binlogEnd), tasks.await(commitProblems)), interruption);
+        return new ProcedureResult(commits.withProblems(result(binlogEnd), tasks.await(commitProblems)), mayContinue);
     }
 
     /** In a resumed promotion, these are all servers. */
@@ -154,11 +155,10 @@ final class Repointing {
                         && !plannedMoves.servers().contains(key)
                         && !progress.lostReplicas().containsKey(key))
                 .toList();
-        Optional<String> commitFailure =
-                servers.isEmpty() ? Optional.empty() : context.intent().awaitCommit();
-        if (servers.isEmpty() || commitFailure.isPresent()) {
-            return new RecoveryConvergence.Result(
-                    RecoveryConvergence.Result.NONE.report(), Map.of(), Map.of(), commitFailure);
+        Verdict commit =
+                servers.isEmpty() ? Verdict.allowed() : context.intent().awaitCommit();
+        if (servers.isEmpty() || !commit.isAllowed()) {
+            return new RecoveryConvergence.Result(RecoveryConvergence.Result.NONE.report(), Map.of(), Map.of(), commit);
         }
         RecoveryConvergence.Result result =
                 new RecoveryConvergence(context, context.guard(), failure.failed()::equals).run(servers);
@@ -272,7 +272,7 @@ final class Repointing {
             return false;
         }
         state.adoptStartByHand(failedSteps.key());
-        if (context.intent().awaitCommit().isPresent()) {
+        if (!context.intent().awaitCommit().isAllowed()) {
             // The next leader would not know that a stopped replica has to be started again.
             return false;
         }
@@ -366,12 +366,12 @@ final class Repointing {
                 .filter(channel -> channel.name().equals(change.channel()));
     }
 
-    /** Returns why the detaching was interrupted, if it was. */
-    private Optional<String> detachLostReplicas() {
+    /** Objects if the detaching was interrupted. */
+    private Verdict detachLostReplicas() {
         ReplicaMoves.MoveOutcome detachOutcome =
                 moves.run(planner.detach(failure, replicasToDetach), measurement.positions());
         detachOutcome.deferred().forEach((key, reason) -> context.record(key + " is not detached: " + reason));
-        return detachOutcome.report().guardRejection();
+        return detachOutcome.report().mayContinue();
     }
 
     /** Enables on the successor the scheduled events that ran on the old primary. */

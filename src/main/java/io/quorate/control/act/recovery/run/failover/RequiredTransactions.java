@@ -3,8 +3,10 @@ package io.quorate.control.act.recovery.run.failover;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
+import io.quorate.control.act.recovery.plan.failover.RequiredGtidsCheck;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.RequiredGtids;
 import java.util.List;
@@ -60,11 +62,9 @@ final class RequiredTransactions {
         return !discarded.isEmpty();
     }
 
-    /** Describes what an earlier recovery or a failed replica had, and the candidate lacks; empty if it has everything. */
-    Optional<String> describeMissing(ReplicaPosition candidate, Measurement measurement) {
-        return (measurement.failures().isEmpty() ? inherited : required)
-                .flatMap(gtids -> candidate.executed().map(gtids::subtract))
-                .filter(missing -> !missing.isEmpty())
-                .map(missing -> RequiredGtids.describeMissing(candidate.key(), missing));
+    /** Whether the candidate has what an earlier recovery or a failed replica had. */
+    Verdict check(ReplicaPosition candidate, Measurement measurement) {
+        return RequiredGtidsCheck.of(
+                candidate.key(), candidate.executed(), measurement.failures().isEmpty() ? inherited : required);
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.health.SemiSyncCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,14 +28,14 @@ record SkippedAcknowledgements(RecoveryContext context, FailoverState state) {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
 
-    /** To be called once the replicas are back below the old primary. Returns why the release was interrupted, if it was. */
-    Optional<String> releaseCommits() {
+    /** To be called once the replicas are back below the old primary. Objects if the release was interrupted. */
+    Verdict releaseCommits() {
         InstanceKey key = state.failure.failed();
         Topology servers = state.failure.topology();
         List<InstanceKey> keys = new ArrayList<>(List.of(key));
         servers.replicasOf(key).stream().filter(Member::isLastCheckValid).forEach(replica -> keys.add(replica.key()));
         if (!mayHaveSkipped(servers) || !context.failedServerPing().isReachable()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         Deadline deadline = context.tasks().deadline(TIME_LIMIT);
         Instance earlier = null;
@@ -48,7 +49,7 @@ record SkippedAcknowledgements(RecoveryContext context, FailoverState state) {
                 if (primary.isReadOnly()
                         || primary.semiSync().waitingCommits() == 0
                         || (earlier != null && !primary.hasNoCommitSince(earlier))) {
-                    return Optional.empty();
+                    return Verdict.allowed();
                 }
                 Optional<Step> release = CommitRelease.plan(primary, probed.replicasOf(key));
                 if (earlier != null && release.isPresent()) {
@@ -57,7 +58,7 @@ record SkippedAcknowledgements(RecoveryContext context, FailoverState state) {
                 earlier = primary;
             }
         } while (!deadline.isExpired() && context.sleepUnlessPreempted(PROBE_INTERVAL));
-        return Optional.empty();
+        return Verdict.allowed();
     }
 
     private boolean mayHaveSkipped(Topology servers) {
@@ -71,8 +72,8 @@ record SkippedAcknowledgements(RecoveryContext context, FailoverState state) {
                         .isEmpty();
     }
 
-    private Optional<String> run(Step release) {
+    private Verdict run(Step release) {
         ServerSteps steps = ServerSteps.of(release.key(), ServerSteps.FailurePolicy.REPORT_ONLY, release);
-        return context.run(Plan.of(Stage.of("Release waiting commits", steps))).guardRejection();
+        return context.run(Plan.of(Stage.of("Release waiting commits", steps))).mayContinue();
     }
 }

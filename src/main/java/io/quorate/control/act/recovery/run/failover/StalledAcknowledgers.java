@@ -127,7 +127,7 @@ final class StalledAcknowledgers {
         context.intent().addUnread(key, state.failure.failed());
         context.intent().proposeAdditions();
         FailoverAborted.throwIfInterrupted(context.intent().awaitCommit());
-        FailoverAborted.throwIfInterrupted(context.guard().check().objection());
+        FailoverAborted.throwIfInterrupted(context.guard().check());
         context.noteChangeOf(key);
         try (ServerWriter server = context.openWriter(key, TIMEOUT)) {
             if (!server.clients().killReceiver() && !hasLeftPrimary(replica)) {

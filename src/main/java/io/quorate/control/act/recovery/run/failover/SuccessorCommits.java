@@ -17,6 +17,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.AwaitedEvidence;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.Verdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -95,12 +96,10 @@ final class SuccessorCommits {
                         || deferred.stream().anyMatch(context.services().activity()::isMoving);
         CommitCheck check = new CommitCheck(context, successor);
         return context.tasks().fork(() -> {
-            Optional<String> problem = check.describeBlockingLock(measurement);
-            if (problem.isEmpty() && mayUseSemiSync()) {
-                problem = check.describeMissingAcknowledgements(expectsReplicas);
-            }
-            problem.ifPresent(context::record);
-            return problem.stream().toList();
+            Verdict canCommit = check.checkNoLock(measurement)
+                    .and(() -> mayUseSemiSync() ? check.checkAcknowledgements(expectsReplicas) : Verdict.allowed());
+            canCommit.objection().ifPresent(context::record);
+            return canCommit.objection().stream().toList();
         });
     }
 

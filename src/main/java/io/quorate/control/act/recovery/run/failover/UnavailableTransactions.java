@@ -6,6 +6,7 @@ import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,16 +29,17 @@ final class UnavailableTransactions {
         firstMeasurement = firstMeasurement.or(() -> Optional.of(measurement));
     }
 
-    /** Describes the unavailable transactions that the candidate lacks after its catch-up; empty if it has them all. */
-    Optional<String> describe(PrimaryFailure failure, Measurement latestMeasurement, ReplicaPosition candidate) {
+    /** Whether the candidate has the unavailable transactions after its catch-up. */
+    Verdict check(PrimaryFailure failure, Measurement latestMeasurement, ReplicaPosition candidate) {
         return firstMeasurement
                 .filter(earlierMeasurement -> earlierMeasurement.positions().containsKey(candidate.key()))
                 .filter(earlierMeasurement ->
                         !droppedReplicas(latestMeasurement).isEmpty())
-                .flatMap(earlierMeasurement -> planner.checkComplete(failure, earlierMeasurement, candidate)
-                        .objection())
-                .map(shortfall -> candidate.key() + " cannot get the transactions of a replica that failed during the"
-                        + " failover: " + shortfall);
+                .map(earlierMeasurement -> planner.checkComplete(failure, earlierMeasurement, candidate))
+                .orElseGet(Verdict::allowed)
+                .withReason(shortfall ->
+                        candidate.key() + " cannot get the transactions of a replica that failed during the"
+                                + " failover: " + shortfall);
     }
 
     /**

@@ -24,6 +24,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
@@ -128,18 +129,17 @@ public final class Relocation implements Procedure {
                 probedState.withRestartableReplicas(diagnosedState, inheritedReplicas.orElse(List.of()));
         addLateReplicasToIntent(state, runningReplicas);
         recordBlockedReplicas(probedState);
-        Optional<String> commitError = intentWriter.awaitCommit();
-        if (commitError.isPresent()) {
-            return interrupted(commitError.get());
+        if (intentWriter.awaitCommit() instanceof Verdict.Objection objection) {
+            return interrupted(objection.reason());
         }
         finishInterruptedMoves(state, inheritedReplicas.orElse(List.of()));
 
         for (Optional<RelocationRound> round = nextRound(state); round.isPresent(); round = nextRound(state)) {
             PlanReport report = move(round.get());
-            if (report.guardRejection().isPresent()) {
+            if (report.mayContinue() instanceof Verdict.Objection objection) {
                 // A cancelled recovery may still restart the replicas that it has stopped.
                 converge(intentWriter.unsettled(), context.lease());
-                return interrupted(report.guardRejection().get());
+                return interrupted(objection.reason());
             }
             state = afterRound(round.get(), report, state);
         }
@@ -278,7 +278,7 @@ public final class Relocation implements Procedure {
                 .forEach(key -> intentWriter.update(
                         key, entry -> entry.withWantedSource(Optional.ofNullable(plannedSources.get(key)))));
         intentWriter.proposeAdditions();
-        intentWriter.awaitCommit().ifPresent(progress::addError);
+        intentWriter.awaitCommit().objection().ifPresent(progress::addError);
     }
 
     private ProcedureResult result(RelocationState state) {
@@ -295,7 +295,7 @@ public final class Relocation implements Procedure {
         BinlogCoordinates binlogEnd = tasks.await(context.probes().readBinlogEnd(successor.get()));
         String alias = HookContexts.aliasOf(diagnosedState.topology().member(successor.get()));
         return new ProcedureResult(
-                progress.successResult(successor.get(), alias, "NotMasterRecovery", binlogEnd), Optional.empty());
+                progress.successResult(successor.get(), alias, "NotMasterRecovery", binlogEnd), Verdict.allowed());
     }
 
     private void recordUnmoved(RelocationState state) {
@@ -313,10 +313,10 @@ public final class Relocation implements Procedure {
     }
 
     private ProcedureResult unsuccessful(String reason) {
-        return new ProcedureResult(failed(reason), Optional.empty());
+        return new ProcedureResult(failed(reason), Verdict.allowed());
     }
 
     private ProcedureResult interrupted(String reason) {
-        return new ProcedureResult(failed("interrupted: " + reason), Optional.of(reason));
+        return new ProcedureResult(failed("interrupted: " + reason), Verdict.refused(reason));
     }
 }

@@ -82,7 +82,7 @@ public final class SemiSyncExecutor {
 
     /** @param topology the last probes */
     public record Outcome(
-            Topology topology, Set<InstanceKey> changedServers, List<String> failures, Optional<String> interruption) {}
+            Topology topology, Set<InstanceKey> changedServers, List<String> failures, Verdict mayContinue) {}
 
     private final RecoveryServices services;
     private final SemiSyncSchedule schedule;
@@ -93,7 +93,7 @@ public final class SemiSyncExecutor {
     private final Set<InstanceKey> changedServers = new TreeSet<>();
     private final List<String> failures = new ArrayList<>();
     private Topology topology;
-    private Optional<String> interruption = Optional.empty();
+    private Verdict guardVerdict = Verdict.allowed();
     private volatile StepGuard stepGuard = StepGuard.ALLOW_ALL;
 
     public SemiSyncExecutor(
@@ -125,7 +125,7 @@ public final class SemiSyncExecutor {
                 publish(changedServers);
             }
         }
-        return new Outcome(topology, changedServers, failures, interruption);
+        return new Outcome(topology, changedServers, failures, guardVerdict);
     }
 
     private void converge(SemiSyncGoal goal) {
@@ -163,9 +163,8 @@ public final class SemiSyncExecutor {
 
     /** A rejection is final, because probes are skipped after it. */
     private boolean isAllowed() {
-        interruption = interruption.or(
-                () -> owner.guard().awaitDecision(services.tasks()).objection());
-        return interruption.isEmpty();
+        guardVerdict = guardVerdict.and(() -> owner.guard().awaitDecision(services.tasks()));
+        return guardVerdict.isAllowed();
     }
 
     /** Probes the reachable servers. The source comes last, so that no replica appears to be ahead of it. */
@@ -249,7 +248,7 @@ public final class SemiSyncExecutor {
                                 "Maintain semi-sync", new ServerSteps(server, ServerSteps.FailurePolicy.ABORT, steps))),
                         stepGuard,
                         step -> owner.timeline().accept(step.describe()));
-        if (report.guardRejection().isEmpty()) {
+        if (report.mayContinue().isAllowed()) {
             report.abortingFailure().map(ServerStepsReport::describeState).ifPresent(onFailure);
         }
         return report.ranToCompletion();

@@ -69,9 +69,8 @@ public final class SemiSyncRecovery implements Procedure {
                 .run(probed -> SemiSyncGoal.ByPriority.choose(probed, primary, rule));
         outcome.changedServers().forEach(progress::addParticipant);
         outcome.failures().forEach(progress::addError);
-        Optional<String> interruption = outcome.interruption();
-        if (interruption.isPresent()) {
-            return new ProcedureResult(failed("interrupted: " + interruption.get()), interruption);
+        if (outcome.mayContinue() instanceof Verdict.Objection objection) {
+            return new ProcedureResult(failed("interrupted: " + objection.reason()), objection);
         }
         if (!outcome.failures().isEmpty()) {
             return unsuccessful("some steps failed; " + primary + " may be unchanged");
@@ -91,11 +90,11 @@ public final class SemiSyncRecovery implements Procedure {
                         probed.alias(),
                         "NotMasterRecovery",
                         probed.binaryLog().coordinates()),
-                Optional.empty());
+                Verdict.allowed());
     }
 
     private ProcedureResult unsuccessful(String reason) {
-        return new ProcedureResult(failed(reason), Optional.empty());
+        return new ProcedureResult(failed(reason), Verdict.allowed());
     }
 
     @Override

@@ -133,7 +133,7 @@ final class PlannedTakeover implements Procedure {
             // The primary may be read-only by now, so plan the remaining steps from the servers' state, as after a
             // crash.
             String reason = "internal error: " + e;
-            outcome = new ProcedureResult(failed(reason), Optional.of(reason));
+            outcome = new ProcedureResult(failed(reason), Verdict.refused(reason));
         } finally {
             releaseProxies();
         }
@@ -257,7 +257,7 @@ final class PlannedTakeover implements Procedure {
         for (Plan move : plan.movesBeforeSwitch()) {
             abortIfPreempted();
             PlanReport report = runner.run(move);
-            abortIfInterrupted(report.guardRejection());
+            abortIfInterrupted(report.mayContinue());
             if (!report.failures().isEmpty()) {
                 throw new TakeoverAborted("not all replicas could be moved: "
                         + String.join("; ", TakeoverStepRunner.failures(report)) + "; writes were not stopped");
@@ -277,7 +277,7 @@ final class PlannedTakeover implements Procedure {
     private void disableEvents() throws TakeoverAborted {
         hasDisabledEvents = true;
         PlanReport report = runner.runAndReport(plan.events().disablePlan());
-        abortIfInterrupted(report.guardRejection());
+        abortIfInterrupted(report.mayContinue());
         if (!report.failures().isEmpty()) {
             throw new TakeoverAborted("writes were not stopped: scheduled events could not be disabled");
         }
@@ -289,7 +289,7 @@ final class PlannedTakeover implements Procedure {
         proxies.expect(plan.target());
         List<String> failures = proxies.holdAndDrain(context);
         if (!failures.isEmpty()) {
-            abortIfInterrupted(context.lease().check().objection());
+            abortIfInterrupted(context.lease().check());
             throw new TakeoverAborted("writes were not stopped: " + String.join("; ", failures));
         }
     }
@@ -313,7 +313,7 @@ final class PlannedTakeover implements Procedure {
     private Optional<GtidSet> setPrimaryReadOnly() throws TakeoverAborted {
         PlanReport report = runner.run(plan.setPrimaryReadOnly(policy.maxWriteOutage()));
         // If the step was interrupted, it sent nothing or has lost its session, so this node cannot restore writes.
-        abortIfInterrupted(report.guardRejection());
+        abortIfInterrupted(report.mayContinue());
         abortIfFailed(report);
         return Optional.ofNullable(report.statuses().get(plan.primary())).flatMap(ReplicationStatus::executed);
     }
@@ -476,7 +476,7 @@ final class PlannedTakeover implements Procedure {
             return runner.interrupted(reason);
         }
         if (aborted.kind() == TakeoverAborted.Kind.TARGET_MAY_BE_WRITABLE) {
-            return new ProcedureResult(failed(reason + ". " + new PausedWrites(context).advice()), Optional.empty());
+            return new ProcedureResult(failed(reason + ". " + new PausedWrites(context).advice()), Verdict.allowed());
         }
         if (writeOutage != null) {
             reason = new OutageRollback(context, plan, runner.progress(), writeOutage).run(reason, aborted.kind());
@@ -493,7 +493,7 @@ final class PlannedTakeover implements Procedure {
         Plan enableEvents = hasDisabledEvents ? plan.events().restorePlan() : Plan.EMPTY;
         // A failover must not wait for probes of a primary that hangs.
         if (context.intent().unsettled().isEmpty()
-                || (context.preemption().isPresent()
+                || (!context.checkNotPreempted().isAllowed()
                         && context.probes()
                                 .probe(plan.primary(), PREEMPTED_PROBE_TIMEOUT)
                                 .isEmpty())) {
@@ -501,19 +501,18 @@ final class PlannedTakeover implements Procedure {
         } else {
             convergence.rollBack(servers, enableEvents);
         }
-        return new ProcedureResult(runner.progress().failureResult(), runner.interruption());
+        return new ProcedureResult(runner.progress().failureResult(), runner.mayContinue());
     }
 
     private void abortIfPreempted() throws TakeoverAborted {
-        Optional<String> reason = context.preemption();
-        if (reason.isPresent()) {
-            throw new TakeoverAborted("cancelled before writes were stopped: " + reason.get());
+        if (context.checkNotPreempted() instanceof Verdict.Objection objection) {
+            throw new TakeoverAborted("cancelled before writes were stopped: " + objection.reason());
         }
     }
 
-    private static void abortIfInterrupted(Optional<String> reason) throws TakeoverAborted {
-        if (reason.isPresent()) {
-            throw new TakeoverAborted(TakeoverAborted.Kind.INTERRUPTED, reason.get());
+    private static void abortIfInterrupted(Verdict mayContinue) throws TakeoverAborted {
+        if (mayContinue instanceof Verdict.Objection objection) {
+            throw new TakeoverAborted(TakeoverAborted.Kind.INTERRUPTED, objection.reason());
         }
     }
 

@@ -102,7 +102,7 @@ public final class TakeoverConvergence implements Procedure {
         if (!interrupted.isRunning()
                 && new PausedWrites(context).mayResume(_ -> probe(interrupted))
                         instanceof Verdict.Objection objection) {
-            return new ProcedureResult(failed("nothing was changed: " + objection.reason()), Optional.empty());
+            return new ProcedureResult(failed("nothing was changed: " + objection.reason()), Verdict.allowed());
         }
         return repeatWhileLeader(attempt(interrupted));
     }
@@ -110,7 +110,7 @@ public final class TakeoverConvergence implements Procedure {
     /** After an interruption, goes on if this node turns out to be still the leader. Otherwise the next leader resumes the takeover. */
     ProcedureResult repeatWhileLeader(ProcedureResult first) {
         ProcedureResult outcome = first;
-        while (outcome.interruption().isPresent()) {
+        while (!outcome.mayContinue().isAllowed()) {
             context.tasks().await(context.allCommitted());
             context.tasks().sleep(LEASE_RECHECK_DELAY);
             Optional<RecoveryRecord> own = context.services()
@@ -138,12 +138,13 @@ public final class TakeoverConvergence implements Procedure {
         try {
             return interrupted.intent().isEmpty()
                     ? new ProcedureResult(
-                            failed("the takeover was interrupted before it changed anything"), Optional.empty())
+                            failed("the takeover was interrupted before it changed anything"), Verdict.allowed())
                     : decide(interrupted);
         } catch (RuntimeException e) {
             // A shutdown makes waits and forks throw. The next leader must then resume the half-done takeover.
             String reason = "internal error: " + e;
-            return new ProcedureResult(failed(reason), context.mustStop() ? Optional.of(reason) : Optional.empty());
+            return new ProcedureResult(
+                    failed(reason), context.mustStop() ? Verdict.refused(reason) : Verdict.allowed());
         }
     }
 
@@ -151,9 +152,9 @@ public final class TakeoverConvergence implements Procedure {
         InstanceKey target = targetOf(interrupted);
         // The next leader needs the intent if this node is interrupted too.
         context.intent().proposePromotion(interrupted.intent().orElseThrow().stoppedReplicas(), target);
-        Optional<String> storeError = context.intent().awaitCommit();
-        if (storeError.isPresent()) {
-            return runner.interrupted(storeError.get());
+        Verdict commit = context.intent().awaitCommit();
+        if (commit instanceof Verdict.Objection objection) {
+            return runner.interrupted(objection.reason());
         }
         Topology probed = probeUntilTargetAnswers(interrupted);
         TakeoverServers servers = new TakeoverServers(context, runner, target, () -> probed);
@@ -171,7 +172,7 @@ public final class TakeoverConvergence implements Procedure {
         return new ProcedureResult(
                 failed("cannot determine whether " + target + " is writable, so " + primary + " is left unchanged. "
                         + (choice instanceof PrimaryChoice.Promoted ? writes.defer() : writes.advice())),
-                runner.interruption());
+                runner.mayContinue());
     }
 
     private ProcedureResult keepTarget(TakeoverServers servers, PrimaryChoice.Promoted promoted) {
@@ -221,7 +222,7 @@ public final class TakeoverConvergence implements Procedure {
         return new ProcedureResult(
                 failed("the takeover was interrupted before " + servers.target() + " became writable; "
                         + restore.description() + (isComplete ? "" : "; the rollback is incomplete")),
-                restore.interruption().or(runner::interruption));
+                restore.mayContinue().and(runner::mayContinue));
     }
 
     /**
@@ -253,7 +254,7 @@ public final class TakeoverConvergence implements Procedure {
                         HookContexts.aliasOf(context.request().topology().member(servers.target())),
                         isByGtid ? "MasterRecoveryGTID" : "NotMasterRecovery",
                         context.tasks().await(coordinates)),
-                runner.interruption());
+                runner.mayContinue());
     }
 
     /** Returns whether every server is as it was. The events come last, because their change may wait for a replica's acknowledgement. */

@@ -67,7 +67,7 @@ final class TakeoverServers {
             // These steps give the old primary the replication account, which only this node still knows.
             runner.runAndReport(planned.restrictTo(primary::equals));
         }
-        if (!failedSteps.containsKey(target) && report.guardRejection().isEmpty()) {
+        if (!failedSteps.containsKey(target) && report.mayContinue().isAllowed()) {
             context.intent().settle(List.of(target));
         }
         return !hasOldPrimaryFailed;
@@ -95,7 +95,7 @@ final class TakeoverServers {
         converge(primary::equals).waiting().forEach(runner.progress()::addLostReplica);
         waiting.putAll(
                 converge(isReplica.and(key -> !isSemiSyncReplicaWithGtids(key))).waiting());
-        if (runner.interruption().isEmpty()) {
+        if (runner.mayContinue().isAllowed()) {
             context.tasks().await(new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS).retryLater(waiting));
             // An old primary that is recorded as lost rejoins with the checks for a former primary.
             context.intent().settle(List.of(primary));
@@ -129,7 +129,7 @@ final class TakeoverServers {
                 failedSteps.put(steps.key(), steps.describeState());
             }
         }
-        if (report.guardRejection().isEmpty()) {
+        if (report.mayContinue().isAllowed()) {
             context.intent().settle(moved);
         }
     }

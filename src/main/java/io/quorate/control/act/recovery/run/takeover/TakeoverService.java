@@ -141,7 +141,7 @@ public final class TakeoverService {
         }
         InstanceKey primary = failover.primary();
         Instant requestedAt = services.tasks().instant();
-        Supplier<Optional<String>> cancelBlockingRecoveries =
+        Supplier<Verdict> cancelBlockingRecoveries =
                 () -> runner.preempt(primary, command.topology().name(), RecoveryKind.PRIMARY);
         boolean isPrimaryReachable = command.topology()
                 .member(primary)
@@ -150,10 +150,9 @@ public final class TakeoverService {
         Supplier<Optional<Duration>> rollbackTime =
                 () -> OutageRollback.remainingTimeOfFormerLeaders(services, primary, policy.get())
                         .filter(time -> isPrimaryReachable);
-        if (cancelBlockingRecoveries.get().isPresent() || rollbackTime.get().isPresent()) {
-            Optional<String> obstacle = awaitCancellation(cancelBlockingRecoveries);
-            if (obstacle.isPresent()) {
-                return notAttempted(primary + " is not recovered yet: " + obstacle.get() + ", for more than "
+        if (!cancelBlockingRecoveries.get().isAllowed() || rollbackTime.get().isPresent()) {
+            if (awaitCancellation(cancelBlockingRecoveries) instanceof Verdict.Objection obstacle) {
+                return notAttempted(primary + " is not recovered yet: " + obstacle.reason() + ", for more than "
                         + CANCELLATION_TIMEOUT.toSeconds() + " s; retry when that recovery has finished");
             }
             rollbackTime.get().ifPresent(services.tasks()::sleep);
@@ -214,14 +213,14 @@ public final class TakeoverService {
      * Repeats the cancellation until no recovery blocks the failover. Returns the remaining obstacle if the time limit
      * passes first.
      */
-    private Optional<String> awaitCancellation(Supplier<Optional<String>> cancelBlockingRecoveries) {
+    private Verdict awaitCancellation(Supplier<Verdict> cancelBlockingRecoveries) {
         Deadline deadline = services.tasks().deadline(CANCELLATION_TIMEOUT);
-        Optional<String> obstacle;
+        Verdict verdict;
         do {
             services.tasks().sleep(POLL_INTERVAL);
-            obstacle = cancelBlockingRecoveries.get();
-        } while (obstacle.isPresent() && !deadline.isExpired());
-        return obstacle;
+            verdict = cancelBlockingRecoveries.get();
+        } while (!verdict.isAllowed() && !deadline.isExpired());
+        return verdict;
     }
 
     /**

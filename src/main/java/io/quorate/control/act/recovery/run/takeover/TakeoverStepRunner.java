@@ -8,8 +8,8 @@ import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Verdict;
 import java.util.List;
-import java.util.Optional;
 
 /** Runs the steps of one planned takeover, and collects what its result reports. */
 final class TakeoverStepRunner {
@@ -18,10 +18,10 @@ final class TakeoverStepRunner {
     private final Progress progress = new Progress();
 
     /**
-     * Why a step was not allowed to run, for example because this node lost its lease. The next leader then runs the
+     * Objects once a step was not allowed to run, for example because this node lost its lease. The next leader then runs the
      * remaining steps.
      */
-    private Optional<String> interruption = Optional.empty();
+    private Verdict mayContinue = Verdict.allowed();
 
     TakeoverStepRunner(RecoveryContext context) {
         this.context = context;
@@ -45,12 +45,12 @@ final class TakeoverStepRunner {
     /** Adds the servers that the steps have changed, and leaves their failures to the caller. */
     void addParticipants(PlanReport report) {
         progress.addParticipantsIncludingFinalSteps(report);
-        interruption = report.guardRejection().or(() -> interruption);
+        mayContinue = report.mayContinue().and(() -> mayContinue);
     }
 
     void add(RecoveryConvergence.Result result) {
         progress.addParticipants(result.report());
-        interruption = result.interruption().or(() -> interruption);
+        mayContinue = result.mayContinue().and(() -> mayContinue);
     }
 
     static List<String> failures(PlanReport report) {
@@ -70,14 +70,14 @@ final class TakeoverStepRunner {
 
     /** The result of a takeover that the next leader has to resume. */
     Procedure.ProcedureResult interrupted(String reason) {
-        return new Procedure.ProcedureResult(fail("interrupted: " + reason), Optional.of(reason));
+        return new Procedure.ProcedureResult(fail("interrupted: " + reason), Verdict.refused(reason));
     }
 
     Progress progress() {
         return progress;
     }
 
-    Optional<String> interruption() {
-        return interruption;
+    Verdict mayContinue() {
+        return mayContinue;
     }
 }

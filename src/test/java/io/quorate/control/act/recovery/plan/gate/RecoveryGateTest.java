@@ -13,6 +13,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
+import io.quorate.model.Verdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,14 +54,14 @@ class RecoveryGateTest {
             String earlierRecoveryCase, boolean isForced, boolean expected) {
         List<RecoveryRecord> recoveries =
                 earlierRecoveryCase.equals("none") ? List.of() : List.of(earlierRecovery(earlierRecoveryCase));
-        RecoveryGate.Decision decision = RecoveryGate.evaluate(
+        Verdict decision = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, recoveries, Map.of()),
                 isForced,
                 NOW);
-        assertThat(decision.isAllowed()).as("%s", decision.rejectionReason()).isEqualTo(expected);
+        assertThat(decision.isAllowed()).as("%s", decision.objection()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -71,7 +72,7 @@ class RecoveryGateTest {
         RecoveryGate.GateState gateState =
                 new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of(status.key(), status));
 
-        RecoveryGate.Decision decision = RecoveryGate.evaluate(
+        Verdict decision = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
@@ -84,7 +85,7 @@ class RecoveryGateTest {
 
     @Test
     void theRejectionReasonNamesTheBlockingRecoveryItsExpiryAndTheRemedy() {
-        RecoveryGate.Decision decision = RecoveryGate.evaluate(
+        Verdict decision = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
@@ -94,7 +95,7 @@ class RecoveryGateTest {
                         Map.of()),
                 /* isForced= */ false,
                 NOW);
-        assertThat(decision.rejectionReason())
+        assertThat(decision.objection())
                 .contains(
                         "db1:3306 was promoted by recovery 7 of db0:3306 (DeadMaster), which blocks another failover until"
                                 + " 2026-01-01T12:59:00Z unless it is acknowledged");
@@ -128,7 +129,7 @@ class RecoveryGateTest {
     void disablingRecoveriesGloballyStopsAutomaticRecoveriesOnly() {
         RecoveryGate.GateState recoveriesDisabledState =
                 new RecoveryGate.GateState(/* areRecoveriesDisabled= */ true, List.of(), Map.of());
-        assertThat(evaluate(recoveriesDisabledState, /* isForced= */ false).rejectionReason())
+        assertThat(evaluate(recoveriesDisabledState, /* isForced= */ false).objection())
                 .contains("recoveries are disabled; enable-global-recoveries allows them again");
         assertThat(evaluate(recoveriesDisabledState, /* isForced= */ true).isAllowed())
                 .isTrue();
@@ -136,14 +137,14 @@ class RecoveryGateTest {
 
     @Test
     void refusesAutomaticRecoveryWithoutAMatchingClusterFilter() {
-        RecoveryGate.Decision decision = RecoveryGate.evaluate(
+        Verdict decision = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.NONE),
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of()),
                 /* isForced= */ false,
                 NOW);
-        assertThat(decision.rejectionReason())
+        assertThat(decision.objection())
                 .contains("no filter for automatic recovery covers the cluster db1:3306, alias 'orders'"
                         + " (RecoverMasterClusterFilters)");
     }
@@ -151,7 +152,7 @@ class RecoveryGateTest {
     @Test
     void downtimeAndMaintenanceStopAutomaticRecoveriesOnly() {
         assertThat(evaluate("db1 primary refused downtime\n+ db2", /* isForced= */ false)
-                        .rejectionReason())
+                        .objection())
                 .hasValueSatisfying(
                         reason -> assertThat(reason).startsWith("db1:3306 is downtimed: planned upgrade, until "));
         assertThat(evaluate("db1 primary refused downtime\n+ db2", /* isForced= */ true)
@@ -161,7 +162,7 @@ class RecoveryGateTest {
                         .isAllowed())
                 .isTrue();
         assertThat(evaluate("db1 primary refused maintenance\n+ db2", /* isForced= */ false)
-                        .rejectionReason())
+                        .objection())
                 .contains("db1:3306 is in maintenance");
     }
 
@@ -224,22 +225,22 @@ class RecoveryGateTest {
                 RecoveryKind.WRITABILITY,
                 Optional.of(ClusterFilter.ALL),
                 "RecoverNonWriteableMaster",
-                Optional.empty(),
+                Verdict.allowed(),
                 false,
                 0);
         RecoveryRecord earlierFailover = completedWithSuccessor(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
-        RecoveryGate.Decision decision = RecoveryGate.evaluate(
+        Verdict decision = RecoveryGate.evaluate(
                 failure("db1"),
                 writabilityRule,
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(earlierFailover), Map.of()),
                 /* isForced= */ false,
                 NOW);
-        assertThat(decision.rejectionReason())
+        assertThat(decision.objection())
                 .contains("db1:3306 was replaced by db2:3306 in recovery 7 of db1:3306 (DeadMaster)");
     }
 
-    private static RecoveryGate.Decision evaluate(String topologyText, boolean isForced) {
+    private static Verdict evaluate(String topologyText, boolean isForced) {
         return RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
@@ -249,7 +250,7 @@ class RecoveryGateTest {
                 NOW);
     }
 
-    private static RecoveryGate.Decision evaluate(RecoveryGate.GateState gateState, boolean isForced) {
+    private static Verdict evaluate(RecoveryGate.GateState gateState, boolean isForced) {
         return RecoveryGate.evaluate(
                 failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, isForced, NOW);
     }

@@ -27,6 +27,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ class InterruptedRecoveriesTest {
             @Override
             public ProcedureResult run() {
                 action.run();
-                return new ProcedureResult(failed("lease lapsed"), Optional.of("lease lapsed"));
+                return new ProcedureResult(failed("lease lapsed"), Verdict.refused("lease lapsed"));
             }
 
             @Override
