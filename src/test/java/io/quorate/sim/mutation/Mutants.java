@@ -60,7 +60,7 @@ public final class Mutants {
             new Mutant(
                     "An aborted failover does not restart replication on the replicas",
                     Invariant.CONVERGENCE,
-                    218,
+                    94,
                     new Patch(
                             "control/act/recovery/plan/converge/ThreadStart",
                             "if (!startsIo && !startsSql) {",
