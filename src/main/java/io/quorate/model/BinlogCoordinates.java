@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import java.util.Optional;
 import java.util.Comparator;
 import java.util.Locale;
 
@@ -53,6 +54,13 @@ public record BinlogCoordinates(String file, long position, Kind kind) implement
     /** The name of the file that a rotation or a restart begins. */
     public String nextFile() {
         return String.format(Locale.ROOT, "%s.%06d", baseName(), fileNumber() + 1);
+    }
+
+    /** Empty for the first file. */
+    public Optional<String> previousFile() {
+        return Optional.of(fileNumber() - 1)
+                .filter(number -> number > 0)
+                .map(number -> String.format(Locale.ROOT, "%s.%06d", baseName(), number));
     }
 
     /** Whether these coordinates are later than the given ones and have the same kind and base name. */

@@ -1,5 +1,9 @@
 package io.quorate.model;
 
+import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.List;
+import java.time.Duration;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.gtid.GtidSet;
 
@@ -11,9 +15,33 @@ import io.quorate.model.gtid.GtidSet;
  * includes every transaction that the server had at startup.
  *
  * @param previousGtids {@code Previous_gtids} of the file; {@code Gtid_list} on MariaDB
+ * @param earlier the files just before this one, oldest first. They show what an earlier restart has lost. Empty unless the server
+ *     had just started
  */
 public record BinlogStart(
-        String file, @JsonProperty("previous") GtidSet previousGtids) {
+        String file, @JsonProperty("previous") GtidSet previousGtids, List<BinlogStart> earlier) {
+
+    /** Each costs the first probe after a restart one round trip. */
+    public static final int MAX_EARLIER_FILES = 3;
+
+    /** How long after a restart its losses are looked for. That is long enough to tag a primary that restarts during its failover. */
+    public static final Duration RESTART_MEMORY = Duration.ofMinutes(1);
+
+    public BinlogStart {
+        earlier = List.copyOf(earlier);
+    }
+
+    public BinlogStart(String file, GtidSet previousGtids) {
+        this(file, previousGtids, List.of());
+    }
+
+    /** The oldest of the known files that began after these coordinates. */
+    public Optional<BinlogStart> firstAfter(BinlogCoordinates coordinates) {
+        return Stream.concat(earlier.stream(), Stream.of(this))
+                .filter(start -> !coordinates.isEmpty()
+                        && BinlogCoordinates.binary(start.file, 0).isAfter(coordinates))
+                .findFirst();
+    }
 
     /** Tells this start from the server's other ones, also after a reset of its binary logs. */
     public String id() {

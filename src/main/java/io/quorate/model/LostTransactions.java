@@ -101,12 +101,11 @@ public final class LostTransactions {
     }
 
     private static boolean isBeforeStart(BinlogCoordinates coordinates, Instance primary) {
-        return !coordinates.isEmpty()
-                && primary.gtid()
-                        .binlogStart()
-                        .filter(start ->
-                                BinlogCoordinates.binary(start.file(), 0).isAfter(coordinates))
-                        .isPresent();
+        return startAfter(coordinates, primary).isPresent();
+    }
+
+    private static Optional<BinlogStart> startAfter(BinlogCoordinates coordinates, Instance primary) {
+        return primary.gtid().binlogStart().flatMap(start -> start.firstAfter(coordinates));
     }
 
     /** A server that has started without any GTID may have lost its binary logs. */
@@ -172,8 +171,13 @@ public final class LostTransactions {
                 // With several domains, a new connection can also begin in an earlier file.
                 .filter(received -> received.fold(
                         mysql -> true, mariaDb -> mariaDb.domainIds().size() == 1))
-                .filter(received -> isBeforeStart(channel.readCoordinates(), primary))
-                .flatMap(received -> missingAtStart(primary, received));
+                .flatMap(received -> startAfter(channel.readCoordinates(), primary)
+                        .flatMap(start -> missingFrom(start.previousGtids(), primary, received)));
+    }
+
+    /** As {@link #reusedGtids(Instance, GtidSet)}, for the restart that followed these coordinates. It need not be the latest. */
+    public static Optional<GtidSet> reusedGtidsAfter(BinlogCoordinates coordinates, Instance primary, GtidSet lost) {
+        return startAfter(coordinates, primary).flatMap(start -> reusedGtids(start, primary, lost));
     }
 
     /**
@@ -214,9 +218,13 @@ public final class LostTransactions {
      * are none.
      */
     public static Optional<GtidSet> reusedGtids(Instance primary, GtidSet lost) {
+        return primary.gtid().binlogStart().flatMap(start -> reusedGtids(start, primary, lost));
+    }
+
+    private static Optional<GtidSet> reusedGtids(BinlogStart start, Instance primary, GtidSet lost) {
         return primary.gtid()
                 .executed()
-                .flatMap(executed -> missingAtStart(primary, executed))
+                .flatMap(executed -> missingFrom(start.previousGtids(), primary, executed))
                 .map(writtenSinceStart -> writtenSinceStart.<GtidSet>fold(
                         oracle -> oracle.subtract(oracle.subtract(lost)),
                         mariaDb -> MariaDbGtidSet.of(mariaDb.lastGtids().stream()

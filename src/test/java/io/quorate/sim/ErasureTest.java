@@ -308,6 +308,30 @@ class ErasureTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void commitsThatThePrimaryLostAreExportedAlthoughNoProbeSawTheLoss(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2");
+            List.of("node1", "node2", "node3").forEach(node -> sim.faults().crash(node, Duration.ofMinutes(2)));
+            sim.faults().stopReplica("db2");
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofSeconds(2));
+            sim.faults().restart("db1", /* isWritable= */ true, 2);
+            sim.sleep(Duration.ofSeconds(1));
+            sim.faults().kill("db1");
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            sim.faults().startReplica("db2");
+            sim.sleep(Duration.ofMinutes(3));
+            assertThat(sim.tags("db2")).doesNotContainKey(IncompleteData.TAG);
+            stop(sim, "db2");
+
+            assertDone(operator.rebuild("db2", "db1", Consent.ERASE));
+
+            assertThat(sim.hasCovered(ErasureCoverage.EXPORTED_ROWS)).isTrue();
+        });
+    }
+
     @Test
     void aCopyOfAReplicaThatDivergesMeanwhileStaysMarked() {
         run(Flavor.MYSQL, (sim, operator) -> {

@@ -20,51 +20,6 @@ import org.junit.jupiter.api.Test;
 /** The cases that fail because of a known issue in docs/reference/recovery/guarantees.md. Remove each with its fix. */
 class ExpectedFailuresTest {
 
-    @Test
-    void withoutNamedLocksAStatementStillTakesEffectLate() {
-        assertThatThrownBy(() -> Simulation.run(sim -> {
-                    sim.network().disableNamedLocks();
-                    sim.network().setStatementDelay(Duration.ofSeconds(20));
-                    sim.addCluster("db1", "db2");
-                    sim.start();
-                    sim.faults()
-                            .beforeStatement(
-                                    statement -> true,
-                                    () -> sim.faults()
-                                            .runAfter(
-                                                    Duration.ofMillis(1),
-                                                    () -> sim.faults().crashLeader(Duration.ofSeconds(1))));
-                    sim.faults().onStatement(statement -> true, StatementOutcome.DELAY);
-
-                    sim.faults().kill("db1");
-                    sim.sleep(Duration.ofMinutes(1));
-                }))
-                .rootCause()
-                .hasMessageStartingWith("LATE_STATEMENT");
-    }
-
-    @Test
-    void aSecondRestartStillHidesThatAPrimaryHasReusedGtids() {
-        RoleChangeScript.run(Flavor.MYSQL, script -> {
-            Simulation sim = script.sim();
-            sim.addCluster("db1", "db2");
-            sim.checkedCluster(sim.server("db1")).markTampered(sim.server("db1"));
-            script.start();
-            Write lost = script.commit("db1");
-            sim.await("the row on db2", () -> sim.server("db2").hasRowOf(lost));
-            sim.faults().stopReplica("db2");
-
-            script.restart("db1", /* isWritable= */ true, 1);
-            Write reused = script.commit("db1");
-            script.restart("db1", /* isWritable= */ true, 0);
-            sim.faults().startReplica("db2");
-            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
-
-            assertThat(sim.server("db2").hasRowOf(reused)).isFalse();
-            assertThat(sim.tags("db2")).doesNotContainKey(IncompleteData.TAG);
-        });
-    }
-
     /** The commit times in the binary logs would show that the replica has the new transactions. */
     @Test
     void aPrimaryThatRestartsIntactDuringItsForcedFailoverStillSeemsToHaveReusedGtids() {

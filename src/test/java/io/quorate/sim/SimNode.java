@@ -246,6 +246,11 @@ public final class SimNode {
         }
 
         @Override
+        public boolean hasRunningWork() {
+            return Peers.hasRunningWork(log.state(), tasks.instant());
+        }
+
+        @Override
         public boolean yieldLeadership() {
             boolean isIdle = log.state().recoveries().running().isEmpty();
             if (isIdle) {

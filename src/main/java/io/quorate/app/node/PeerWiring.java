@@ -150,6 +150,11 @@ final class PeerWiring implements Peers.Host {
     }
 
     @Override
+    public boolean hasRunningWork() {
+        return Peers.hasRunningWork(logProvider.log().state(), clock.instant());
+    }
+
+    @Override
     public void shiftClock(Duration offset) {
         if (!leadership().isLeader()
                 || logProvider.log().state().recoveries().running().isEmpty()) {

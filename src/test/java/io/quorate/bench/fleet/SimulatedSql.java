@@ -176,11 +176,11 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         if (sql.startsWith("SELECT CONNECTION_ID()")) {
             return row(List.of("id", "user"), "0", "quorate");
         }
-        if (sql.contains("GET_LOCK(")) {
-            return row(List.of("result"), "1");
-        }
         if (sql.contains("IS_USED_LOCK(")) {
             return row(List.of("holders"), "");
+        }
+        if (sql.contains("GET_LOCK(")) {
+            return row(List.of("result"), "1");
         }
         if (sql.startsWith("SELECT SLEEP")) {
             return row(List.of("result"), "0");

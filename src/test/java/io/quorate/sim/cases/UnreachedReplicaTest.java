@@ -1,5 +1,6 @@
 package io.quorate.sim.cases;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.RecoveryKeys;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A recovery runs on the leader, so a leader that cannot reach a replica of a failed source gives way to a node that can. */
+/** A recovery runs on the leader, so a leader that cannot reach a replica gives way to a node that can. */
 class UnreachedReplicaTest {
 
     private static String startWithOutageOfReplica(Simulation sim, Outage outage) {
@@ -36,6 +37,25 @@ class UnreachedReplicaTest {
             sim.faults().beginOutage("db1", ofPrimary);
 
             assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(20)))
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void aFailoverRepointsAReplicaThatTheLeaderLostEarlier() {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.FAILURE_AGREEMENT, "quorum");
+            sim.addCluster("db1", "db2", "db3");
+            sim.start();
+            sim.faults().beginOutage("db2", Outage.CUT_FROM_LEADER);
+            sim.sleep(Duration.ofSeconds(40));
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isPresent();
+            assertThat(sim.waitUntil(
+                            () -> !sim.server("db2").source().equals(Optional.of(sim.key("db1"))),
+                            Duration.ofSeconds(1)))
                     .isTrue();
         });
     }

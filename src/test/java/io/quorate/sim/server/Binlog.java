@@ -124,6 +124,10 @@ final class Binlog {
         return files.get(files.size() - 1);
     }
 
+    List<File> filesBeforeCurrent(int limit) {
+        return files.subList(Math.max(0, files.size() - 1 - limit), files.size() - 1);
+    }
+
     Optional<File> file(String name) {
         return files.stream().filter(file -> file.name().equals(name)).findFirst();
     }

@@ -58,7 +58,16 @@ final class ServerView {
                         && server.channel.exists()
                         && (!version.isMariaDb() || server.channel.receiver.hasConnected))
                 ? Optional.empty()
-                : Optional.of(new BinlogStart(file.name(), file.previousGtids().toSet()));
+                : Optional.of(new BinlogStart(file.name(), file.previousGtids().toSet(), earlierFiles()));
+    }
+
+    private List<BinlogStart> earlierFiles() {
+        if (server.now() - server.startedAt > BinlogStart.RESTART_MEMORY.toNanos()) {
+            return List.of();
+        }
+        return server.storage.binlog.filesBeforeCurrent(BinlogStart.MAX_EARLIER_FILES).stream()
+                .map(file -> new BinlogStart(file.name(), file.previousGtids().toSet()))
+                .toList();
     }
 
     Instance instance(Optional<BinlogStart> binlogStart) {

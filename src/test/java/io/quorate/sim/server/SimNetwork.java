@@ -43,7 +43,6 @@ public final class SimNetwork {
     private @Nullable Consumer<String> trace;
     private int lastServerId;
     boolean areSessionsHidden;
-    boolean hasNamedLocks = true;
     private @Nullable Duration statementDelay;
 
     private Duration statementTimeout = MySqlSettings.TimeLimits.DEFAULT.operationRead();
@@ -215,11 +214,6 @@ public final class SimNetwork {
     /** Keeps a node from seeing that a call is lost, so that the call fails at its timeout and is not repeated. */
     public void hideSessions() {
         areSessionsHidden = true;
-    }
-
-    /** Keeps a leader from finding the sessions of an earlier one. */
-    public void disableNamedLocks() {
-        hasNamedLocks = false;
     }
 
     public void onErasure(Erasure.Listener newListener) {

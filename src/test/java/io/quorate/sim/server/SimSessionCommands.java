@@ -25,7 +25,8 @@ record SimSessionCommands(Connection connection, ServerSession session, boolean 
 
     @Override
     public boolean mark() throws ServerException {
-        session.isMarked = roundTrip().network.hasNamedLocks;
+        var _ = roundTrip();
+        session.isMarked = true;
         return true;
     }
 

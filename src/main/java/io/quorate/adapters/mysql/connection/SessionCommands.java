@@ -1,5 +1,7 @@
 package io.quorate.adapters.mysql.connection;
 
+import java.util.Optional;
+import java.util.List;
 import io.quorate.adapters.mysql.SessionActivity;
 import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.adapters.mysql.sql.Row;
@@ -18,21 +20,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a session with one of a few named locks, whose holders any account can list. A session takes only one lock, because
- * before MySQL 5.7 a second would release the first. A server that has no named locks, such as a binlog server or a strict
- * Galera node, gets unmarked sessions.
+ * before MySQL 5.7 a second would release the first.
+ *
+ * <p>A strict Galera node has no named locks. There the mark is a default schema, which the process list shows. A binlog server has
+ * neither, so its sessions stay unmarked.
  */
 public final class SessionCommands implements WriterSessions.Commands<SQLException> {
 
     private static final int LOCK_COUNT = 16;
     private static final String MARK =
             "SELECT CASE " + forEachLock("WHEN GET_LOCK('%s', 0) THEN 1", " ") + " ELSE 0 END";
-    private static final String LIST_MARKED = "SELECT CONCAT_WS(',', " + forEachLock("IS_USED_LOCK('%s')", ", ") + ")";
+    private static final String HOLDERS = forEachLock("IS_USED_LOCK('%s')", ", ");
+
+    /** The second column fails on a server that refuses {@code GET_LOCK}. Such a server may still answer {@code IS_USED_LOCK}. */
+    private static final String LIST_MARKED = "SELECT CONCAT_WS(',', " + HOLDERS + "), CASE WHEN CONNECTION_ID() IN ("
+            + HOLDERS + ") THEN 1 WHEN GET_LOCK('quorate.check', 0) THEN RELEASE_LOCK('quorate.check') END";
+
+    /** Every account may use this schema, and Quorate's other sessions have no default schema. */
+    private static final String MARK_SCHEMA = "information_schema";
+
+    /** Not information_schema.processlist, which MySQL 8 builds on a volume that may have stalled. */
+    private static final String LIST_PROCESSES = "SHOW PROCESSLIST";
 
     /** The handshake has room for only 32 bits of MariaDB's longer IDs. */
     private static final long ID_MASK = 0xFFFF_FFFFL;
 
-    /** "Unknown error", with which Percona XtraDB Cluster refuses, and "not supported". */
-    private static final Set<Integer> UNSUPPORTED_ERRORS = Set.of(1105, 1235);
+    /** "Unknown command" or "database", "unknown error", with which Percona XtraDB Cluster refuses, and "not supported". */
+    private static final Set<Integer> UNSUPPORTED_ERRORS = Set.of(1047, 1049, 1105, 1235);
 
     /** The session has ended, or belongs to an account whose sessions this one may not kill. */
     private static final Set<Integer> NOT_KILLED_ERRORS = Set.of(1094, 1095);
@@ -60,35 +74,56 @@ public final class SessionCommands implements WriterSessions.Commands<SQLExcepti
 
     @Override
     public boolean mark() throws SQLException {
-        return !queryLocks(MARK).equals("0");
+        Optional<List<Row>> result = queryIfSupported(MARK);
+        if (result.isEmpty()) {
+            var _ = queryIfSupported("USE " + MARK_SCHEMA);
+        }
+        return !result.flatMap(Row::firstOf).orElse("").equals("0");
     }
 
     @Override
     public Set<Long> listMarked() throws SQLException {
-        return Stream.of(queryLocks(LIST_MARKED).split(","))
+        List<Row> holders = queryIfSupported(LIST_MARKED).orElse(null);
+        if (holders == null) {
+            return listMarkedBySchema();
+        }
+        return Stream.of(Row.firstOf(holders).orElse("").split(","))
                 .filter(id -> id.matches("\\d{1,18}"))
                 .map(id -> Long.parseLong(id) & ID_MASK)
                 .collect(Collectors.toSet());
     }
 
-    private String queryLocks(String sql) throws SQLException {
+    private Set<Long> listMarkedBySchema() throws SQLException {
+        Map<Long, Row> all = byId(queryIfSupported(LIST_PROCESSES).orElse(List.of()));
+        Optional<String> account = Optional.ofNullable(all.get(sessionId())).flatMap(own -> own.text("user"));
+        return all.entrySet().stream()
+                .filter(process -> account.isPresent()
+                        && process.getValue().text("user").equals(account)
+                        && process.getValue().textOrEmpty("db").equals(MARK_SCHEMA))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    private Optional<List<Row>> queryIfSupported(String sql) throws SQLException {
         try {
-            return Row.firstOf(session.query(sql)).orElse("");
+            return Optional.of(session.query(sql));
         } catch (SQLException e) {
             if (SqlErrors.isUnknownToServer(e) || UNSUPPORTED_ERRORS.contains(e.getErrorCode())) {
-                return "";
+                return Optional.empty();
             }
             throw e;
         }
     }
 
+    private static Map<Long, Row> byId(List<Row> processes) {
+        return processes.stream()
+                .collect(Collectors.toMap(row -> row.numberOrZero("id") & ID_MASK, row -> row, (_, second) -> second));
+    }
+
     /** Returns nothing if the server does not list this session, as behind a proxy with IDs of its own. */
     @Override
     public Map<Long, SessionActivity> readActivities(Set<Long> sessionIds) throws SQLException {
-        // Not information_schema.processlist, which MySQL 8 builds on a volume that may have stalled.
-        processes = session.query("SHOW PROCESSLIST").stream()
-                .collect(Collectors.toMap(
-                        row -> row.numberOrZero("id") & ID_MASK, row -> row, (first, second) -> second));
+        processes = byId(session.query(LIST_PROCESSES));
         return processes.containsKey(sessionId())
                 ? sessionIds.stream().collect(Collectors.toMap(id -> id, id -> activityOf(processes.get(id & ID_MASK))))
                 : Map.of();

@@ -1,5 +1,7 @@
 package io.quorate.adapters.mysql.probe;
 
+import java.util.ArrayList;
+import java.time.Duration;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
@@ -45,7 +47,7 @@ final class BinlogStartReader {
 
     /** @param blockedStatements statements that are still running on abandoned connections */
     Optional<BinlogStart> read(
-            Session session, ServerVersion version, Map<ProbeQuery, List<Row>> results, List<String> blockedStatements)
+            Session session, ServerVersion version, Map<ProbeQuery, List<Row>> results, List<String> blockedStatements, Duration uptime)
             throws SQLException {
         Row variables = firstRow(results, ProbeQuery.VARIABLES);
         String file = firstRow(results, ProbeQuery.BINLOG_POSITION).textOrEmpty("file");
@@ -65,21 +67,42 @@ final class BinlogStartReader {
             return cachedStart;
         }
         attempts++;
+        BinlogStart current = readHeader(session, version, file).orElse(null);
+        if (current != null) {
+            boolean hasJustStarted = uptime.compareTo(BinlogStart.RESTART_MEMORY) <= 0;
+            cachedStart = Optional.of(new BinlogStart(
+                    file, current.previousGtids(), hasJustStarted ? readEarlier(session, version, file) : List.of()));
+        }
+        return cachedStart;
+    }
+
+    /** Ends at a purged file. */
+    private static List<BinlogStart> readEarlier(Session session, ServerVersion version, String current)
+            throws SQLException {
+        List<BinlogStart> earlier = new ArrayList<>();
+        Optional<String> file = BinlogCoordinates.binary(current, 0).previousFile();
+        while (file.isPresent() && earlier.size() < BinlogStart.MAX_EARLIER_FILES) {
+            Optional<BinlogStart> header = readHeader(session, version, file.get());
+            header.ifPresent(earlier::addFirst);
+            file = header.flatMap(start -> BinlogCoordinates.binary(start.file(), 0).previousFile());
+        }
+        return earlier;
+    }
+
+    private static Optional<BinlogStart> readHeader(Session session, ServerVersion version, String file)
+            throws SQLException {
         try {
-            cachedStart =
-                    session
-                            .query(Dialect.of(version)
-                                    .events(BinlogCoordinates.binary(file, 0), "", HEADER_EVENT_COUNT))
-                            .stream()
-                            .flatMap(event -> previousGtids(event).stream())
-                            .findFirst()
-                            .map(gtids -> new BinlogStart(file, gtids));
+            return session.query(Dialect.of(version).events(BinlogCoordinates.binary(file, 0), "", HEADER_EVENT_COUNT))
+                    .stream()
+                    .flatMap(event -> previousGtids(event).stream())
+                    .findFirst()
+                    .map(gtids -> new BinlogStart(file, gtids));
         } catch (SQLException e) {
             if (!SqlErrors.leavesConnectionUsable(e)) {
                 throw e;
             }
+            return Optional.empty();
         }
-        return cachedStart;
     }
 
     private static boolean wasReset(BinlogStart start, String currentFile) {

@@ -297,7 +297,7 @@ public final class ProbeScript implements ServerProfile.Source {
                 userResults,
                 uptime.current(),
                 clientErrors.refusesClients() || session.usesAdminInterface(),
-                binlogStartReader.read(session, currentProfile.version(), results, blockedStatements),
+                binlogStartReader.read(session, currentProfile.version(), results, blockedStatements, uptime.current()),
                 queryErrors(isBinlogBlocked),
                 waitsForSemiSync
                         ? Optional.empty()

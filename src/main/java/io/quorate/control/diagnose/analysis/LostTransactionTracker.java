@@ -1,5 +1,7 @@
 package io.quorate.control.diagnose.analysis;
 
+import static io.quorate.model.BinlogStart.RESTART_MEMORY;
+
 import io.quorate.model.BinlogStart;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
@@ -8,12 +10,13 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.LostTransactions.ReceivedTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.RecordEntry.ReusedGtids;
+import io.quorate.model.Observation;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -33,16 +36,16 @@ import java.util.stream.Collectors;
  * @param receivedAtDisconnect what each replica had received when it lost the connection to its source; kept until the
  *     source is probed again
  * @param survivedRestarts for a replica whose source has restarted without losing any of its transactions, that restart
+ * @param lastStops the last probe of a replica whose I/O thread was not running. It is kept for a while, because the replica may
+ *     resume before its source is probed
  */
 record LostTransactionTracker(
         Map<InstanceKey, ReceivedTransactions> receivedAtDisconnect,
         Map<InstanceKey, AffectedReplica> affectedReplicas,
-        Map<InstanceKey, BinlogStart> survivedRestarts) {
+        Map<InstanceKey, BinlogStart> survivedRestarts,
+        Map<InstanceKey, Observation> lastStops) {
 
-    /** Long enough to tag a primary that restarts during its failover. */
-    private static final Duration RESTART_MEMORY = Duration.ofMinutes(1);
-
-    static final LostTransactionTracker NONE = new LostTransactionTracker(Map.of(), Map.of(), Map.of());
+    static final LostTransactionTracker NONE = new LostTransactionTracker(Map.of(), Map.of(), Map.of(), Map.of());
 
     /**
      * A replica that holds transactions which its primary lost.
@@ -63,12 +66,17 @@ record LostTransactionTracker(
         Map<InstanceKey, ReceivedTransactions> retainedSnapshots = new HashMap<>();
         Map<InstanceKey, AffectedReplica> updatedReplicas = new HashMap<>();
         Map<InstanceKey, BinlogStart> survived = new HashMap<>();
+        Map<InstanceKey, Observation> stops = new HashMap<>();
         Map<InstanceKey, AffectedReplica> belowReadOnlyPrimaries = detectLossesOfReadOnlyPrimaries(topology);
         for (Member replica : topology.members()) {
             InstanceKey key = replica.key();
             AffectedReplica known = affectedReplicas.getOrDefault(key, belowReadOnlyPrimaries.get(key));
+            Optional<Observation> stop = lastStop(replica);
+            stop.ifPresent(observation -> stops.put(key, observation));
             if (known == null) {
-                known = detectLossFromCoordinates(replica, topology)
+                known = stop.flatMap(Observation::channel)
+                        .flatMap(channel -> detectLossFromCoordinates(replica, channel, topology))
+                        .or(() -> replica.channel().flatMap(channel -> detectLossFromCoordinates(replica, channel, topology)))
                         .or(() -> recordedLoss(replica, topology))
                         .orElse(null);
             }
@@ -88,9 +96,26 @@ record LostTransactionTracker(
                     .filter(snapshot -> isStillNeeded(snapshot, replica, topology))
                     .ifPresent(snapshot -> retainedSnapshots.put(key, snapshot));
         }
-        return retainedSnapshots.isEmpty() && updatedReplicas.isEmpty() && survived.isEmpty()
+        return retainedSnapshots.isEmpty() && updatedReplicas.isEmpty() && survived.isEmpty() && stops.isEmpty()
                 ? NONE
-                : new LostTransactionTracker(retainedSnapshots, updatedReplicas, survived);
+                : new LostTransactionTracker(retainedSnapshots, updatedReplicas, survived, stops);
+    }
+
+    /** Empty once the replica has another source, or other data. */
+    private Optional<Observation> lastStop(Member replica) {
+        ReplicationChannel channel = replica.channel().orElse(null);
+        if (channel == null || (channel.ioThread().isRunning() && !lastStops.containsKey(replica.key()))
+                || replica.record().has(PendingCopy.class) || replica.record().has(IncompleteData.class)) {
+            return Optional.empty();
+        }
+        Observation current = replica.observation();
+        return !channel.ioThread().isRunning()
+                ? Optional.of(current)
+                : Optional.ofNullable(lastStops.get(replica.key()))
+                        .filter(stop -> stop.channel().orElseThrow().source().equals(channel.source()))
+                        .filter(stop -> stop.lastSeen()
+                                .flatMap(stoppedAt -> current.lastSeen().filter(stoppedAt.plus(RESTART_MEMORY)::isAfter))
+                                .isPresent());
     }
 
     /**
@@ -222,7 +247,7 @@ record LostTransactionTracker(
                                                 /* hasDiverged= */ false)))));
     }
 
-    private static Optional<AffectedReplica> detectLossFromCoordinates(Member replica, Topology topology) {
+    private static Optional<AffectedReplica> detectLossFromCoordinates(Member replica, ReplicationChannel channel, Topology topology) {
         Member source = topology.sourceOf(replica.key()).orElse(null);
         Instance primary = source == null ? null : source.instance().orElse(null);
         if (source == null
@@ -233,10 +258,13 @@ record LostTransactionTracker(
             return Optional.empty();
         }
         Instant probedAt = source.observation().lastChecked().orElseThrow();
-        return replica.channel()
-                .flatMap(channel -> LostTransactions.lostByCoordinates(primary, channel))
-                .map(lost ->
-                        new AffectedReplica(source.key(), lost, probedAt, Optional.empty(), /* hasDiverged= */ false));
+        return LostTransactions.lostByCoordinates(primary, channel)
+                .map(lost -> new AffectedReplica(
+                        source.key(),
+                        lost,
+                        probedAt,
+                        LostTransactions.reusedGtidsAfter(channel.readCoordinates(), primary, lost),
+                        /* hasDiverged= */ false));
     }
 
     /** Covers the replicas that have no connection to the primary to lose: stopped and indirect ones. */

@@ -1,5 +1,6 @@
 package io.quorate.adapters.mysql.probe;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.binlog.RawEvent;
@@ -43,7 +44,7 @@ class BinlogStartReaderTest {
                 ProbeQuery.VARIABLES, List.of(Row.of("read_only", isReadOnlyReplica ? "ON" : "OFF")),
                 ProbeQuery.BINLOG_POSITION, List.of(Row.of("file", currentFile)),
                 ProbeQuery.CHANNELS, isReadOnlyReplica ? List.of(Row.of()) : List.of());
-        return reader.read(session, MARIADB, results, List.of()).map(BinlogStart::file);
+        return reader.read(session, MARIADB, results, List.of(), Duration.ZERO).map(BinlogStart::file);
     }
 
     @Test

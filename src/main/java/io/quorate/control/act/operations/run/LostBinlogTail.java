@@ -1,5 +1,9 @@
 package io.quorate.control.act.operations.run;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.quorate.adapters.mysql.binlog.TransactionStamps.Stamp;
+import io.quorate.adapters.mysql.LoggedHistory;
 import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -17,10 +21,39 @@ import java.util.List;
  */
 record LostBinlogTail(ServerConnections connections) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LostBinlogTail.class);
+
     /** The size of an encrypted file includes a header that positions leave out. */
     private static final int ENCRYPTION_HEADER_BYTES = 512;
 
     boolean isHeldBy(Instance replica, Instance source) throws ServerException {
+        return hasReadBeyondFileEnd(replica, source) || hasOlderTransactions(replica, source);
+    }
+
+    /** Once the replica has resumed, only the transactions themselves differ. */
+    private boolean hasOlderTransactions(Instance replica, Instance source) {
+        GtidSet executed = replica.gtid().executed().orElse(null);
+        if (executed == null) {
+            return false;
+        }
+        LoggedHistory history = new LoggedHistory(connections.to(replica.key()).binaryLogs());
+        try {
+            for (List<Stamp> start : new LoggedHistory(connections.to(source.key()).binaryLogs())
+                    .firstAfterEachStart(source.serverId())) {
+                for (Stamp first : start) {
+                    if (executed.contains(first.gtid()) && history.compare(first) == LoggedHistory.Match.OLDER) {
+                        return true;
+                    }
+                }
+            }
+        } catch (ServerException e) {
+            // Damaged binary logs are a reason for a rebuild, and could not be exported either.
+            LOG.warn("Cannot compare the binary logs of {} and {}: {}", replica.key(), source.key(), e.getMessage());
+        }
+        return false;
+    }
+
+    private boolean hasReadBeyondFileEnd(Instance replica, Instance source) throws ServerException {
         BinlogCoordinates read = replica.channel()
                 .filter(channel -> channel.source().equals(source.key())
                         && !channel.ioThread().isRunning())

@@ -1,5 +1,6 @@
 package io.quorate.control.diagnose.supervision.peers;
 
+import java.util.concurrent.CompletionStage;
 import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class LeaderReachability {
         channel.registerHandler(
                 TOPIC,
                 request -> CompletableFuture.completedFuture(PeerCodec.encode(
-                        probes.unreachableServers().stream().limit(MAX_SERVERS).toList())));
+                        probes.failingServers().stream().limit(MAX_SERVERS).toList())));
     }
 
     /**
@@ -38,9 +39,13 @@ final class LeaderReachability {
      * reach all servers.
      */
     void fetch(String leader) {
-        channel.ask(leader, TOPIC, new byte[0], TIMEOUT)
-                .thenApply(reply -> new HashSet<>(List.of(PeerCodec.decode(reply, InstanceKey[].class))))
+        askFailingServers(channel, leader)
                 .whenComplete((servers, failure) -> reportedByLeader = failure == null ? servers : Set.of());
+    }
+
+    static CompletionStage<Set<InstanceKey>> askFailingServers(PeerChannel channel, String node) {
+        return channel.ask(node, TOPIC, new byte[0], TIMEOUT)
+                .thenApply(reply -> new HashSet<>(List.of(PeerCodec.decode(reply, InstanceKey[].class))));
     }
 
     void clear() {

@@ -140,12 +140,16 @@ final class LocalProbes implements ProbeSharing {
         return isShared ? failingServers : Set.of();
     }
 
+    Set<InstanceKey> failingServers() {
+        return failingServers;
+    }
+
     /** Each replica with its source. */
-    SortedMap<InstanceKey, InstanceKey> failingReplicasOfFailingSources() {
+    SortedMap<InstanceKey, InstanceKey> failingReplicas(boolean isSourceFailing) {
         SortedMap<InstanceKey, InstanceKey> links = new TreeMap<>();
         for (InstanceKey replica : failingServers) {
             InstanceKey source = sources.get(replica);
-            if (source != null && failingServers.contains(source)) {
+            if (source != null && failingServers.contains(source) == isSourceFailing) {
                 links.put(replica, source);
             }
         }

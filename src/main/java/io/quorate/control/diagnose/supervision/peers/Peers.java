@@ -1,5 +1,9 @@
 package io.quorate.control.diagnose.supervision.peers;
 
+import io.quorate.model.claims.ClaimPriority;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.Claims;
+import java.util.stream.Stream;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.peer.PeerChannel;
@@ -65,6 +69,9 @@ public final class Peers {
         /** Starts a leadership transfer. Returns false if the transfer cannot start yet. */
         boolean yieldLeadership();
 
+        /** Whether an operation or a job runs, which a leadership transfer would interrupt. */
+        boolean hasRunningWork();
+
         /** Encodes and decodes batches of probe results, so that votes and statuses do not wait for them. */
         default Executor resultExecutor() {
             return Runnable::run;
@@ -111,6 +118,14 @@ public final class Peers {
         this.clocks = new PeerClocks(clock);
         this.statuses = new NodeStatuses(channel, clocks, clock);
         this.voting = new Voting(channel, settings, host::leadership, () -> impairedNodes, audit, clock);
+    }
+
+    /** The answer of {@link Host#hasRunningWork} for a replicated state. */
+    public static boolean hasRunningWork(ReplicatedState state, Instant now) {
+        return state.jobRegistry().open().findAny().isPresent()
+                || state.metadata().maintenances().keySet().stream()
+                        .flatMap(server -> Claims.onServer(state, server, now))
+                        .anyMatch(claim -> claim.priority() == ClaimPriority.OPERATION);
     }
 
     /** Starts answering other nodes. */
@@ -200,17 +215,15 @@ public final class Peers {
                     new TreeSet<>(plan.dataCenters().keySet()));
         }
         probes.setPlan(plan);
-        if (!settings.get().isVotingEnabled() && !probes.isShared()) {
-            return;
-        }
-        if (impairedNodes.contains(channel.self())) {
+        if (impairedNodes.contains(channel.self()) && (settings.get().isVotingEnabled() || probes.isShared())) {
             yieldLeadership("most servers");
         }
-        unreachedReplicas.isNextReachedByOthers(nodes).thenAccept(isReached -> {
-            if (isReached) {
-                yieldLeadership("a replica of a failed source");
-            }
-        });
+        Stream.of(unreachedReplicas.isNeededNow(nodes), unreachedReplicas.isLastingOutageOfLeader(nodes, now))
+                .forEach(check -> check.thenAccept(isReachedByOthers -> {
+                    if (isReachedByOthers) {
+                        yieldLeadership("a replica");
+                    }
+                }));
     }
 
     private synchronized void yieldLeadership(String unreachedServers) {

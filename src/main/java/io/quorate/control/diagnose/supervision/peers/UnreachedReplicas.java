@@ -1,5 +1,8 @@
 package io.quorate.control.diagnose.supervision.peers;
 
+import java.util.function.Function;
+import java.util.Set;
+import java.time.Instant;
 import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.nodes.PeerNode;
@@ -11,17 +14,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Finds out whether the other nodes reach a replica of a failed source that the leader cannot reach. A recovery runs on the leader, so
- * only another leader could promote that replica, repoint it or copy its transactions. Not for concurrent use.
+ * Finds out whether the other nodes reach a replica that the leader cannot reach. A recovery runs on the leader, so only another leader
+ * could promote that replica, repoint it or copy its transactions. Any voter can become the leader, so all must agree. Each call checks
+ * one replica, so that a large outage causes few probes. Not for concurrent use.
  */
 final class UnreachedReplicas {
 
+    private static final CompletionStage<Boolean> NO = CompletableFuture.completedStage(false);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** A replica of a healthy source must fail two checks this far apart, so that a restart causes no transfer. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
     private final PeerChannel channel;
     private final Peers.Host host;
     private final LocalProbes probes;
     private int turn;
+    private int lastingTurn;
+    private Instant nextCheckAt = Instant.MIN;
+    private Set<InstanceKey> failingAtLastCheck = Set.of();
 
     UnreachedReplicas(PeerChannel channel, Peers.Host host, LocalProbes probes) {
         this.channel = channel;
@@ -29,32 +40,62 @@ final class UnreachedReplicas {
         this.probes = probes;
     }
 
-    /** Checks one replica per call, so that a large outage causes few probes. Any voter can become the leader, so all must agree. */
-    CompletionStage<Boolean> isNextReachedByOthers(List<PeerNode> nodes) {
+    /** For a replica whose source has failed for all nodes. */
+    CompletionStage<Boolean> isNeededNow(List<PeerNode> nodes) {
         List<Map.Entry<InstanceKey, InstanceKey>> failing =
-                List.copyOf(probes.failingReplicasOfFailingSources().entrySet());
-        List<String> voters = nodes.stream()
-                .filter(node -> node.isVoter() && node.isActive() && !node.id().equals(channel.self()))
-                .map(PeerNode::id)
-                .toList();
-        if (failing.isEmpty() || voters.isEmpty()) {
-            return CompletableFuture.completedFuture(false);
+                List.copyOf(probes.failingReplicas(/* isSourceFailing= */ true).entrySet());
+        if (failing.isEmpty()) {
+            return NO;
         }
         Map.Entry<InstanceKey, InstanceKey> link = failing.get(Math.floorMod(turn++, failing.size()));
-        CompletionStage<Boolean> result = CompletableFuture.completedFuture(true);
-        for (String voter : voters) {
-            result = result.thenCombine(votes(voter, link.getKey(), Vote.State.REACHED), Boolean::logicalAnd)
-                    .thenCombine(votes(voter, link.getValue(), Vote.State.FAILED), Boolean::logicalAnd);
+        return allOtherVoters(nodes, voter -> votes(voter, link.getValue(), Vote.State.FAILED))
+                .thenCombine(isReachedOnlyByOthers(link.getKey(), nodes), Boolean::logicalAnd);
+    }
+
+    /**
+     * For a replica of a healthy source. The other nodes must reach every server that the leader reaches, or the leadership would
+     * circle among them.
+     */
+    CompletionStage<Boolean> isLastingOutageOfLeader(List<PeerNode> nodes, Instant now) {
+        if (now.isBefore(nextCheckAt)) {
+            return NO;
         }
-        return result.thenCompose(isReached -> isReached
-                ? host.probeServer(link.getKey())
-                        .thenApply(attempt -> Ballot.Answer.of(attempt).state() == Vote.State.FAILED)
-                : CompletableFuture.completedFuture(false));
+        nextCheckAt = now.plus(CHECK_INTERVAL);
+        Set<InstanceKey> failing = probes.failingReplicas(/* isSourceFailing= */ false).keySet();
+        List<InstanceKey> lasting = failing.stream().filter(failingAtLastCheck::contains).toList();
+        failingAtLastCheck = failing;
+        if (lasting.isEmpty() || host.hasRunningWork()) {
+            return NO;
+        }
+        InstanceKey replica = lasting.get(Math.floorMod(lastingTurn++, lasting.size()));
+        return allOtherVoters(
+                        nodes,
+                        voter -> LeaderReachability.askFailingServers(channel, voter)
+                                .thenApply(theirs -> !theirs.contains(replica)
+                                        && probes.failingServers().containsAll(theirs)))
+                .thenCompose(areBetter -> areBetter ? isReachedOnlyByOthers(replica, nodes) : NO);
+    }
+
+    private CompletionStage<Boolean> isReachedOnlyByOthers(InstanceKey replica, List<PeerNode> nodes) {
+        return allOtherVoters(nodes, voter -> votes(voter, replica, Vote.State.REACHED))
+                .thenCompose(isReached -> isReached
+                        ? host.probeServer(replica)
+                                .thenApply(attempt -> Ballot.Answer.of(attempt).state() == Vote.State.FAILED)
+                        : NO);
+    }
+
+    /** False without another voter, or if one does not answer. */
+    private CompletionStage<Boolean> allOtherVoters(
+            List<PeerNode> nodes, Function<String, CompletionStage<Boolean>> question) {
+        return nodes.stream()
+                .filter(node -> node.isVoter() && node.isActive() && !node.id().equals(channel.self()))
+                .map(node -> question.apply(node.id()).exceptionally(_ -> false))
+                .reduce((first, second) -> first.thenCombine(second, Boolean::logicalAnd))
+                .orElse(NO);
     }
 
     private CompletionStage<Boolean> votes(String voter, InstanceKey server, Vote.State state) {
         return channel.ask(voter, Voting.TOPIC, PeerCodec.encode(server), TIMEOUT)
-                .thenApply(reply -> PeerCodec.decode(reply, Ballot.Answer.class).state() == state)
-                .exceptionally(_ -> false);
+                .thenApply(reply -> PeerCodec.decode(reply, Ballot.Answer.class).state() == state);
     }
 }

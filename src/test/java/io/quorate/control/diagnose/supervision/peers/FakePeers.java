@@ -1,5 +1,6 @@
 package io.quorate.control.diagnose.supervision.peers;
 
+import java.util.Set;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
@@ -28,11 +29,16 @@ final class FakePeers {
     private Instant now = Topologies.NOW;
 
     FakePeers() {
+        this(/* cooperates= */ true);
+    }
+
+    /** @param cooperates whether the nodes vote and share their probes */
+    FakePeers(boolean cooperates) {
         PeerSettings settings = new PeerSettings(
-                PeerSettings.votableCodes(),
+                cooperates ? PeerSettings.votableCodes() : Set.of(),
                 Duration.ofSeconds(10),
                 Duration.ofMillis(400),
-                /* sharesProbes= */ true,
+                /* sharesProbes= */ cooperates,
                 2,
                 1,
                 Map.of());
@@ -55,6 +61,7 @@ final class FakePeers {
         final List<Observation> receivedResults = new ArrayList<>();
         CompletableFuture<Observation> probeResult = new CompletableFuture<>();
         boolean isUp = true;
+        boolean hasRunningWork;
         boolean isReachable = true;
         int leadershipTransferCount;
         int requestedProbeCount;
@@ -130,6 +137,11 @@ final class FakePeers {
         @Override
         public void shiftClock(Duration offset) {
             clockCorrection = Optional.of(offset);
+        }
+
+        @Override
+        public boolean hasRunningWork() {
+            return hasRunningWork;
         }
 
         @Override
