@@ -1,8 +1,8 @@
 package io.quorate.model;
 
-import java.util.Optional;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A position in a server's binary or relay logs. Coordinates are ordered by base name, file number and offset, so

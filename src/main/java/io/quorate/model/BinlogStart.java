@@ -1,11 +1,11 @@
 package io.quorate.model;
 
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.List;
-import java.time.Duration;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.gtid.GtidSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The name and initial GTID set of the binary log file that a server was writing when a probe first connected.

@@ -106,18 +106,15 @@ public record ReplicationChannel(
 
     /**
      * Whether this stopped MariaDB channel has relay logs that Quorate applies before it starts only the SQL thread. It applies them
-     * by coordinates. With several GTID domains, parallel workers may have committed transactions beyond those coordinates. A change
-     * of the channel deletes the relay logs and makes the coordinates equal, but keeps {@code Gtid_IO_Pos}.
+     * by coordinates. A change of the channel deletes the relay logs and makes the coordinates equal, but keeps {@code Gtid_IO_Pos}.
      */
     public boolean hasRecoverableRelayLogs(GtidSet executed) {
         return wouldPurgeRelayLogs()
                 && ioThread == ThreadState.STOPPED
                 && !isSqlThreadUpToDate()
-                && configuredDelay.isZero()
                 && (!sqlError.isPresent() || sqlError.isLockConflict())
                 && retrievedGtids.orElse(null) instanceof MariaDbGtidSet retrieved
-                && !executed.contains(retrieved)
-                && retrieved.domainIds().size() == 1;
+                && !executed.contains(retrieved);
     }
 
     public boolean isReplicating() {

@@ -5,7 +5,6 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.IncompleteData;
-import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.sim.server.Erasure;
@@ -131,24 +130,12 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
         if (unique.removeIf(id -> isDiscarded(id, granted))) {
             sim.recordCoverage(ErasureCoverage.DISCARDED_ROWS);
         }
-        if (!unique.isEmpty() && !hasSecondRestartHiddenReuse(server)) {
+        if (!unique.isEmpty()) {
             fail(
                     Invariant.UNIQUE_ROWS_SAVED,
                     server,
                     "was erased with the only copy of the writes " + unique + ", which no export holds");
         }
-    }
-
-    /** A known issue, with a case in {@link ExpectedFailuresTest}. */
-    private boolean hasSecondRestartHiddenReuse(SimServer server) {
-        return server.source()
-                .flatMap(sim.network()::find)
-                .filter(source -> !sim.tags(source.name()).containsKey(ReusedGtids.TAG))
-                .filter(source -> sim.faults().outages(source).stream()
-                                .filter(period -> period.hasLostData && period.restartsWritable)
-                                .count()
-                        > 1)
-                .isPresent();
     }
 
     /** A policy is older than the writes that it is meant for, so this applies only to requests. */

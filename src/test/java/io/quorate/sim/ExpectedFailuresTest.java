@@ -5,14 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
-import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.model.IncompleteData;
-import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
-import io.quorate.sim.server.StatementOutcome;
-import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,27 +15,29 @@ import org.junit.jupiter.api.Test;
 /** The cases that fail because of a known issue in docs/reference/recovery/guarantees.md. Remove each with its fix. */
 class ExpectedFailuresTest {
 
-    /** The commit times in the binary logs would show that the replica has the new transactions. */
     @Test
-    void aPrimaryThatRestartsIntactDuringItsForcedFailoverStillSeemsToHaveReusedGtids() {
-        RoleChangeScript.run(Flavor.MYSQL, script -> {
-            Simulation sim = script.sim();
-            sim.addCluster("db1", "db2");
-            sim.server("db2").setConnectRetry(Duration.ofMillis(1));
-            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
-            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
-            script.start();
-            var _ = sim.forceFailover("db1", Optional.of("db2"));
-            sim.sleep(Duration.ofSeconds(3));
+    void aCommitThatARestartLosesDuringAForcedFailoverStillCountsAsNotLost() {
+        assertThatThrownBy(() -> RoleChangeScript.run(Flavor.MYSQL, script -> {
+                    Simulation sim = script.sim();
+                    sim.addCluster("db1", "db2", "db3");
+                    sim.server("db1").setDurable(false);
+                    sim.server("db2").setConnectRetry(Duration.ofMillis(1));
+                    sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
+                    script.start();
+                    var _ = sim.forceFailover("db1", Optional.of("db2"));
+                    sim.sleep(Duration.ofSeconds(3));
+                    sim.faults().delayReceiver("db2", Duration.ofMillis(500));
+                    script.commit("db1");
+                    sim.sleep(Duration.ofMillis(50));
+                    sim.faults().beginOutage("db3", Faults.Outage.ISOLATE);
 
-            script.restart("db1", /* isWritable= */ true, 0);
-            script.commit("db1");
-
-            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
-            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
-            assertThat(sim.tags("db1")).containsKey(ReusedGtids.TAG);
-            assertThat(sim.server("db1").isReplicating()).isFalse();
-        });
+                    script.restart("db1", /* isWritable= */ true, 1);
+                    script.commit("db1");
+                    sim.awaitRecovery();
+                    sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+                }))
+                .rootCause()
+                .hasMessageStartingWith("COST");
     }
 
     /** Semi-sync has kept the commits of both servers waiting, so either server could be opened. */

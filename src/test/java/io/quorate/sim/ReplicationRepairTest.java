@@ -17,6 +17,7 @@ import io.quorate.control.act.reconcile.plan.ReplicationRepairRule;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.RepairProgress.State;
@@ -38,6 +39,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What {@code RepairReplication} repairs, and what it leaves alone. */
@@ -349,6 +351,40 @@ class ReplicationRepairTest {
 
             script.awaitRepaired("db2");
             sim.settle();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void mariaDbUsesGtidsAgainAfterApplyingItsRelayLogsForLong(boolean isDelayed, boolean crashesLeader) {
+        Simulation.run(sim -> {
+            RepairScript script = new RepairScript(sim, Flavor.MARIADB, "db2");
+            SimServer replica = sim.server("db2");
+            replica.enableSemiSyncReplica();
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            startWithUnappliedRelayLogs(sim, script);
+            Set<Long> held = replica.heldWrites();
+            replica.setSqlDelay(Duration.ofSeconds(isDelayed ? 200 : 0));
+            replica.setApplyTime(Duration.ofSeconds(25));
+
+            assertThat(sim.waitUntil(() -> !script.channel("db2").usesGtid(), LONG_WAIT))
+                    .isTrue();
+            replica.setApplyTime(Duration.ofMillis(1));
+            if (crashesLeader) {
+                sim.faults().crashLeader(Duration.ofSeconds(5));
+            }
+            sim.await("the I/O thread to connect", () -> {
+                assertThat(replica.heldWrites()).containsAll(held);
+                return replica.isReplicating();
+            });
+            if (isDelayed) {
+                replica.disableSemiSyncReplicaWithoutReconnect();
+            }
+
+            assertThat(sim.waitUntil(() -> !sim.tags("db2").containsKey(GtidsOff.TAG), Duration.ofMinutes(5)))
+                    .isTrue();
+            assertThat(script.channel("db2").usesGtid()).isTrue();
+            assertThat(replica.isReplicating()).isTrue();
         });
     }
 

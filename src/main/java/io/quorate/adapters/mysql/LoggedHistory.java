@@ -6,6 +6,8 @@ import io.quorate.adapters.mysql.binlog.TransactionStamps.Stamp;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,7 +39,8 @@ public record LoggedHistory(BinaryLogs logs) {
     /** For each of the server's recent starts, newest first: the first transaction that it then wrote in each GTID domain. */
     public List<List<Stamp>> firstAfterEachStart(long serverId) throws ServerException {
         List<List<Stamp>> starts = new ArrayList<>();
-        for (BinaryLogFile file : logs.list().reversed().stream().limit(MAX_FILES).toList()) {
+        for (BinaryLogFile file :
+                logs.list().reversed().stream().limit(MAX_FILES).toList()) {
             if (logs.isBegunByStart(file.name())) {
                 Set<Object> domains = new HashSet<>();
                 AtomicInteger count = new AtomicInteger();
@@ -71,10 +74,27 @@ public record LoggedHistory(BinaryLogs logs) {
                 .orElse(Match.UNKNOWN);
     }
 
-    public Optional<Stamp> find(GtidSet gtid) throws ServerException {
+    /** Empty unless the binary logs have each of these few transactions. */
+    public List<Stamp> findAll(GtidSet gtids) throws ServerException {
+        List<GtidSet> wanted = gtids.fold(
+                set -> set.toGtidList(MAX_TRANSACTIONS).orElse(List.of()).stream()
+                        .<GtidSet>map(OracleGtidSet::of)
+                        .toList(),
+                set -> set.lastGtids().stream()
+                        .<GtidSet>map(gtid -> MariaDbGtidSet.of(List.of(gtid)))
+                        .toList());
+        List<Stamp> found = new ArrayList<>();
+        for (GtidSet gtid : wanted) {
+            find(gtid).ifPresent(found::add);
+        }
+        return found.size() == wanted.size() ? found : List.of();
+    }
+
+    private Optional<Stamp> find(GtidSet gtid) throws ServerException {
         for (BinaryLogFile file : logs.list().reversed()) {
             if (logs.previousGtids(file.name())
-                    .filter(earlier -> !UnreplicatedTransactions.of(gtid, earlier).isEmpty())
+                    .filter(earlier ->
+                            !UnreplicatedTransactions.of(gtid, earlier).isEmpty())
                     .isPresent()) {
                 AtomicBoolean isFound = new AtomicBoolean();
                 TransactionStamps reader = new TransactionStamps(

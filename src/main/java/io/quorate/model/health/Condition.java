@@ -2,6 +2,7 @@ package io.quorate.model.health;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ClearedSuperReadOnly;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.LostCommits;
 import io.quorate.model.PrimaryRole;
@@ -21,6 +22,7 @@ import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.RelaxedSyncing;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.UncomparedGtids;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.intent.WritesToRestore;
@@ -64,7 +66,8 @@ public enum Condition {
     LOCK_HELD("a session holds a global, backup or table lock on it"),
     GAP("it has skipped transactions, or has diverged from the primary", IncompleteData.class),
     PURGED_GAP("it lacks transactions that its source has purged"),
-    SOURCE_REUSED_GTIDS("its source has reused GTIDs, so it may have diverged", ReusedGtids.class),
+    SOURCE_REUSED_GTIDS(
+            "its source has reused GTIDs, so it may have diverged", ReusedGtids.class, UncomparedGtids.class),
     LOSES_ACCOUNT("it would lose its replication account in a restart"),
     RESTART_PENDING("it is being restarted by a job", PendingRestart.class),
     MAINTENANCE("it is in maintenance, or locked by another operation"),
@@ -81,6 +84,7 @@ public enum Condition {
             LostCommits.class,
             IntactRestart.class,
             RelaxedSyncing.class,
+            GtidsOff.class,
             ClearedSuperReadOnly.class,
             PendingSemiSync.class,
             RepairProgress.class,

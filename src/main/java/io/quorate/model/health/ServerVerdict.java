@@ -18,6 +18,7 @@ import io.quorate.model.ReplicationGaps;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.UncomparedGtids;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -289,7 +290,11 @@ public final class ServerVerdict {
             case SOURCE_REUSED_GTIDS ->
                 topology.sourceOf(server.key())
                         .filter(member -> member.record().has(ReusedGtids.class))
-                        .map(source -> source.key() + " has reused GTIDs, so its replicas may have diverged");
+                        .map(source -> source.key() + " has reused GTIDs, so its replicas may have diverged")
+                        .or(() -> server.record()
+                                .get(UncomparedGtids.class)
+                                .map(entry -> "it may have another transaction under "
+                                        + entry.gtids().toLine()));
             case LOSES_ACCOUNT ->
                 when(!instance.impairments().channelsWithoutAccount().isEmpty(), condition);
             case THREAD_RUNNING ->

@@ -57,7 +57,8 @@ class LoggedHistoryIT {
                         .isEqualTo(Match.OLDER);
                 assertThat(history.compare(new Stamp(rows.gtid(), rows.time(), statement.change())))
                         .isEqualTo(Match.UNKNOWN);
-                BinlogStart restart = probed.gtid().binlogStart().orElseThrow().earlier().getLast();
+                BinlogStart restart =
+                        probed.gtid().binlogStart().orElseThrow().earlier().getLast();
                 assertThat(restart.previousGtids().contains(statement.gtid())).isTrue();
                 assertThat(restart.previousGtids().contains(rows.gtid())).isFalse();
             }

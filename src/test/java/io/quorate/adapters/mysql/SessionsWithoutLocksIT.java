@@ -97,7 +97,8 @@ class SessionsWithoutLocksIT {
             while (result != null && result.next()) {
                 String[] cells = new String[2 * result.getMetaData().getColumnCount()];
                 for (int column = 1; column <= cells.length / 2; column++) {
-                    cells[2 * column - 2] = result.getMetaData().getColumnLabel(column).toLowerCase(Locale.ROOT);
+                    cells[2 * column - 2] =
+                            result.getMetaData().getColumnLabel(column).toLowerCase(Locale.ROOT);
                     cells[2 * column - 1] = result.getString(column);
                 }
                 rows.add(Row.of(cells));

@@ -1,12 +1,12 @@
 package io.quorate.sim.cases;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -167,7 +167,10 @@ final class Channel {
         positioning = Positioning.FILE_AND_POSITION;
         executedCoordinates = readCoordinates;
         applier.start(null);
-        finishApplying(execution, server.incarnation(), server.now() + ServerWriter.RELAY_LOG_WAIT.toNanos());
+        finishApplying(
+                execution,
+                server.incarnation(),
+                server.now() + (applier.delay.isZero() ? ServerWriter.RELAY_LOG_WAIT.toNanos() : 0));
     }
 
     private void finishApplying(StatementExecution execution, int incarnation, long deadline) {

@@ -1,7 +1,5 @@
 package io.quorate.adapters.mysql.connection;
 
-import java.util.Optional;
-import java.util.List;
 import io.quorate.adapters.mysql.SessionActivity;
 import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.adapters.mysql.sql.Row;
@@ -9,8 +7,10 @@ import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

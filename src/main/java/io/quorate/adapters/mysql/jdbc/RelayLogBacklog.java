@@ -22,6 +22,8 @@ final class RelayLogBacklog {
     private static final int MAX_PAGES_FOR_QUICK_CHECK = 5;
 
     private static final Set<String> END_EVENT_TYPES = Set.of("xid", "xa_prepare", "transaction_payload");
+    private static final Set<String> MARIADB_HEADER_TYPES =
+            Set.of("Format_desc", "Start_encryption", "Rotate", "Gtid_list", "Binlog_checkpoint");
     private static final Set<String> END_STATEMENTS = Set.of("COMMIT", "ROLLBACK");
 
     private final ReplicationCommands commands;
@@ -81,6 +83,21 @@ final class RelayLogBacklog {
             }
         }
         return true;
+    }
+
+    /** For MariaDB: whether the first event after the file headers begins a transaction. False if that cannot be determined quickly. */
+    boolean startsWithTransaction(Session session, BinlogCoordinates position) throws SQLException {
+        Optional<BinlogCoordinates> from = Optional.of(position);
+        for (int page = 0; page < MAX_PAGES_FOR_QUICK_CHECK && from.isPresent(); page++) {
+            List<Row> events = readPage(session, from.get());
+            for (Row event : events) {
+                if (!MARIADB_HEADER_TYPES.contains(event.textOrEmpty("event_type"))) {
+                    return isGtidEvent(event);
+                }
+            }
+            from = nextPageStart(from.get(), events);
+        }
+        return false;
     }
 
     /** Drops the extra event that was read only to find the start of the next page. */

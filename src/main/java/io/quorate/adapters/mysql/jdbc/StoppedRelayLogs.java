@@ -1,16 +1,16 @@
 package io.quorate.adapters.mysql.jdbc;
 
 import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.binlog.BinlogCopy;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.ReplicationChannel;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the relay logs of a stopped MariaDB channel. With GTIDs, a start would delete them, so GTIDs are off meanwhile. The server
@@ -18,9 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationCommands commands, String channel) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StoppedRelayLogs.class);
-
-    /** After the timeout, the SQL thread goes on and GTIDs stay off, because turning them on would delete the rest. */
+    /** After the timeout, the SQL thread goes on and GTIDs stay off, because turning them on would delete the rest. A delay stays. */
     void applyIfRecoverable(Session session, Duration timeout) throws SQLException {
         if (!commands.isMariaDb(session)) {
             return;
@@ -32,6 +30,7 @@ record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationComm
                 || status.executed().filter(stopped::hasRecoverableRelayLogs).isEmpty()) {
             return;
         }
+        requireSafeStart(session, stopped);
         Optional<Row> row = commands.status(session, channel);
         // The handler runs if another session has started a thread, which makes {@code CHANGE MASTER} fail.
         session.query("""
@@ -51,20 +50,31 @@ record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationComm
                                 .map(period -> ", MASTER_HEARTBEAT_PERIOD = " + period)
                                 .orElse(""),
                         SqlText.quote(stopped.retrievedGtids().orElseThrow().toLine()),
-                        timeout.toMillis() / 1000.0,
+                        stopped.configuredDelay().isZero() ? timeout.toMillis() / 1000.0 : 0,
                         row.flatMap(options -> options.text("using_gtid"))
                                 .filter("current_pos"::equalsIgnoreCase)
                                 .orElse("slave_pos")));
-        if (statusSource
-                .read(session)
-                .channel(channel)
-                .filter(ReplicationChannel::usesGtid)
-                .isEmpty()) {
-            LOG.warn(
-                    "A replica of {} has not applied its relay logs within {} s, and keeps MASTER_USE_GTID = no."
-                            + " Unless a failover repoints it, run enable-gtid once it has caught up",
-                    stopped.source(),
-                    timeout.toSeconds());
+    }
+
+    /**
+     * Parallel workers can stop at different places in several GTID domains. The server then moves the coordinates back to the start of a
+     * file, and only parallel workers skip what is applied. Source: MariaDB, {@code restart_gtid_pos} in {@code slave.cc}.
+     */
+    private void requireSafeStart(Session session, ReplicationChannel stopped) throws SQLException {
+        if (stopped.relayCoordinates().position() > BinlogCopy.FIRST_EVENT_POSITION
+                || stopped.retrievedGtids()
+                                .orElseThrow()
+                                .fold(_ -> 1, set -> set.domainIds().size())
+                        == 1) {
+            return;
+        }
+        boolean isParallel = Row.firstOf(
+                        session.query("SELECT @@slave_parallel_threads > 0 AND @@slave_parallel_mode <> 'none'"))
+                .equals(Optional.of("1"));
+        if (!isParallel
+                || !new RelayLogBacklog(commands, channel).startsWithTransaction(session, stopped.relayCoordinates())) {
+            throw SqlErrors.notSent(
+                    "applying its relay logs could repeat a transaction, and a start would delete them");
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.quorate.adapters.mysql.probe;
 
-import java.util.ArrayList;
-import java.time.Duration;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
@@ -13,6 +11,8 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +47,11 @@ final class BinlogStartReader {
 
     /** @param blockedStatements statements that are still running on abandoned connections */
     Optional<BinlogStart> read(
-            Session session, ServerVersion version, Map<ProbeQuery, List<Row>> results, List<String> blockedStatements, Duration uptime)
+            Session session,
+            ServerVersion version,
+            Map<ProbeQuery, List<Row>> results,
+            List<String> blockedStatements,
+            Duration uptime)
             throws SQLException {
         Row variables = firstRow(results, ProbeQuery.VARIABLES);
         String file = firstRow(results, ProbeQuery.BINLOG_POSITION).textOrEmpty("file");
@@ -84,7 +88,8 @@ final class BinlogStartReader {
         while (file.isPresent() && earlier.size() < BinlogStart.MAX_EARLIER_FILES) {
             Optional<BinlogStart> header = readHeader(session, version, file.get());
             header.ifPresent(earlier::addFirst);
-            file = header.flatMap(start -> BinlogCoordinates.binary(start.file(), 0).previousFile());
+            file = header.flatMap(
+                    start -> BinlogCoordinates.binary(start.file(), 0).previousFile());
         }
         return earlier;
     }
@@ -92,7 +97,8 @@ final class BinlogStartReader {
     private static Optional<BinlogStart> readHeader(Session session, ServerVersion version, String file)
             throws SQLException {
         try {
-            return session.query(Dialect.of(version).events(BinlogCoordinates.binary(file, 0), "", HEADER_EVENT_COUNT))
+            return session
+                    .query(Dialect.of(version).events(BinlogCoordinates.binary(file, 0), "", HEADER_EVENT_COUNT))
                     .stream()
                     .flatMap(event -> previousGtids(event).stream())
                     .findFirst()

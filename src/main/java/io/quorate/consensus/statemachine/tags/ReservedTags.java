@@ -3,6 +3,7 @@ package io.quorate.consensus.statemachine.tags;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClearedSuperReadOnly;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
@@ -23,6 +24,7 @@ import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.RelaxedSyncing;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ServerRecord;
+import io.quorate.model.UncomparedGtids;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.intent.WritesToRestore;
@@ -81,6 +83,8 @@ public final class ReservedTags {
             new Row(LostCommits.TAG, LostCommits.class, OnRestore.ADD, OnRequest.REMOVE),
             new Row(RelaxedSyncing.TAG, RelaxedSyncing.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row(ClearedSuperReadOnly.TAG, ClearedSuperReadOnly.class, OnRestore.DROP, OnRequest.NOTHING),
+            new Row(GtidsOff.TAG, GtidsOff.class, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(UncomparedGtids.TAG, UncomparedGtids.class, OnRestore.ADD, OnRequest.REMOVE),
             new Row("intact-restart", IntactRestart.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PrimaryRole.TAG, PrimaryRole.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row("writable-before-restart", WritableBeforeRestart.class, OnRestore.DROP, OnRequest.REMOVE),

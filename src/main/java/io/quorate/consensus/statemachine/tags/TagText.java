@@ -3,6 +3,7 @@ package io.quorate.consensus.statemachine.tags;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.CommitSyncing;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
@@ -24,6 +25,7 @@ import io.quorate.model.RelaxedSyncing;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.UncomparedGtids;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
@@ -87,6 +89,8 @@ public final class TagText {
             case RelaxedSyncing(CommitSyncing original, Instant since) ->
                 "binlog:" + original.syncBinlog() + ";redo:" + original.flushRedoLog() + ";since:"
                         + since.toEpochMilli();
+            case GtidsOff off -> off.received().toLine() + (off.isRestoring() ? " restoring" : "");
+            case UncomparedGtids uncompared -> uncompared.gtids().toLine();
             case IntactRestart restart -> restart.startId();
             case PrimaryRole role ->
                 "semi-sync:" + role.semiSync().map(TagText::formatSemiSync).orElse("off") + ";events:"
@@ -159,6 +163,9 @@ public final class TagText {
                         new CommitSyncing(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))),
                         Instant.ofEpochMilli(Long.parseLong(parts.group(3))));
             }
+            case GtidsOff.TAG ->
+                new GtidsOff(GtidSet.parse(text.replace(" restoring", "")), text.endsWith(" restoring"));
+            case UncomparedGtids.TAG -> new UncomparedGtids(GtidSet.parse(text));
             case "intact-restart" -> new IntactRestart(text);
             case PrimaryRole.TAG -> {
                 Matcher parts = match(ROLE, text);

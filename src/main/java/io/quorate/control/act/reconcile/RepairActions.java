@@ -104,6 +104,12 @@ final class RepairActions {
             case ServerRepair.ReadRestart read -> {
                 return new RestartReader(services, read.server(), read.end()).run(probeNow);
             }
+            case ServerRepair.CompareRestart compare -> {
+                return new HistoryComparison(services, probeNow).run(compare);
+            }
+            case ServerRepair.CompareReplica compare -> {
+                return new HistoryComparison(services, probeNow).run(compare);
+            }
             case ServerRepair.RejoinServer rejoin -> {
                 return new RejoinAction(services, rejoin, memory.rejoins, this::runAndAwait, startedAt).run();
             }

@@ -9,8 +9,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.LostTransactions.ReceivedTransactions;
 import io.quorate.model.Member;
-import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
@@ -76,7 +76,8 @@ record LostTransactionTracker(
             if (known == null) {
                 known = stop.flatMap(Observation::channel)
                         .flatMap(channel -> detectLossFromCoordinates(replica, channel, topology))
-                        .or(() -> replica.channel().flatMap(channel -> detectLossFromCoordinates(replica, channel, topology)))
+                        .or(() -> replica.channel()
+                                .flatMap(channel -> detectLossFromCoordinates(replica, channel, topology)))
                         .or(() -> recordedLoss(replica, topology))
                         .orElse(null);
             }
@@ -104,8 +105,10 @@ record LostTransactionTracker(
     /** Empty once the replica has another source, or other data. */
     private Optional<Observation> lastStop(Member replica) {
         ReplicationChannel channel = replica.channel().orElse(null);
-        if (channel == null || (channel.ioThread().isRunning() && !lastStops.containsKey(replica.key()))
-                || replica.record().has(PendingCopy.class) || replica.record().has(IncompleteData.class)) {
+        if (channel == null
+                || (channel.ioThread().isRunning() && !lastStops.containsKey(replica.key()))
+                || replica.record().has(PendingCopy.class)
+                || replica.record().has(IncompleteData.class)) {
             return Optional.empty();
         }
         Observation current = replica.observation();
@@ -114,7 +117,8 @@ record LostTransactionTracker(
                 : Optional.ofNullable(lastStops.get(replica.key()))
                         .filter(stop -> stop.channel().orElseThrow().source().equals(channel.source()))
                         .filter(stop -> stop.lastSeen()
-                                .flatMap(stoppedAt -> current.lastSeen().filter(stoppedAt.plus(RESTART_MEMORY)::isAfter))
+                                .flatMap(
+                                        stoppedAt -> current.lastSeen().filter(stoppedAt.plus(RESTART_MEMORY)::isAfter))
                                 .isPresent());
     }
 
@@ -247,7 +251,8 @@ record LostTransactionTracker(
                                                 /* hasDiverged= */ false)))));
     }
 
-    private static Optional<AffectedReplica> detectLossFromCoordinates(Member replica, ReplicationChannel channel, Topology topology) {
+    private static Optional<AffectedReplica> detectLossFromCoordinates(
+            Member replica, ReplicationChannel channel, Topology topology) {
         Member source = topology.sourceOf(replica.key()).orElse(null);
         Instance primary = source == null ? null : source.instance().orElse(null);
         if (source == null

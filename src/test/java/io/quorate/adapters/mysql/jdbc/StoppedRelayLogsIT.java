@@ -11,6 +11,7 @@ import io.quorate.demo.sandbox.ChannelSpec;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.TestServers;
+import io.quorate.model.gtid.GtidSet;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
@@ -28,6 +29,11 @@ class StoppedRelayLogsIT {
     private SandboxServer replica;
 
     private void stopWithBacklog(ServerDistribution version, String useGtid, int workers) {
+        stopWithBacklog(version, useGtid, workers, /* secondDomain= */ 0);
+    }
+
+    private void stopWithBacklog(ServerDistribution version, String useGtid, int workers, int secondDomain) {
+        String useSecondDomain = "SET gtid_domain_id = " + secondDomain;
         primary = TestServers.sandbox(version).start(version);
         replica = TestServers.sandbox(version).start(version);
         replica.replication().replicateFrom(primary, ChannelSpec.standard());
@@ -36,12 +42,19 @@ class StoppedRelayLogsIT {
                 "SET GLOBAL slave_parallel_threads = " + workers,
                 "CHANGE MASTER TO MASTER_HEARTBEAT_PERIOD = 7, MASTER_USE_GTID = " + useGtid,
                 "START SLAVE");
-        primary.execute("CREATE DATABASE d", "CREATE TABLE d.t (id INT)", "INSERT INTO d.t VALUES (1)");
+        primary.execute("CREATE DATABASE d", "CREATE TABLE d.t (id INT)");
+        await().until(() -> replica.queryOne("SELECT @@gtid_slave_pos").equals(committed()));
+        primary.execute(useSecondDomain, "INSERT INTO d.t VALUES (1)");
         await().until(() -> replica.queryOne("SELECT @@gtid_slave_pos").equals(committed()));
         replica.execute("STOP SLAVE SQL_THREAD");
         primary.execute(
-                "INSERT INTO d.t VALUES (2)", "FLUSH LOGS", "INSERT INTO d.t VALUES (3)", "INSERT INTO d.t VALUES (4)");
-        await().until(() -> status("Gtid_IO_Pos").equals(committed()));
+                "INSERT INTO d.t VALUES (2)",
+                "FLUSH LOGS",
+                useSecondDomain,
+                "INSERT INTO d.t VALUES (3)",
+                "INSERT INTO d.t VALUES (4)");
+        await().until(() ->
+                status("Gtid_IO_Pos").map(GtidSet::parse).equals(committed().map(GtidSet::parse)));
         replica.execute("STOP SLAVE");
         primary.kill();
     }
@@ -99,5 +112,16 @@ class StoppedRelayLogsIT {
 
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(rows()).contains("1,2,3,4"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MARIADB_10_11, 4", "MARIADB_11_8, 4", "MARIADB_11_8, 0"})
+    void appliesEachRowOfSeveralDomainsOnce(ServerDistribution version, int workers) throws Exception {
+        stopWithBacklog(version, "Slave_Pos", workers, /* secondDomain= */ 2);
+
+        startSqlThread();
+
+        assertThat(rows()).contains("1,2,3,4");
+        assertThat(status("Using_Gtid")).contains("Slave_Pos");
     }
 }

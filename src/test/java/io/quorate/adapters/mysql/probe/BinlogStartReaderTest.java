@@ -1,6 +1,5 @@
 package io.quorate.adapters.mysql.probe;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.binlog.RawEvent;
@@ -9,6 +8,7 @@ import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.model.BinlogStart;
 import io.quorate.model.ServerVersion;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

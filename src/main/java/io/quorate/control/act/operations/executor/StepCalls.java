@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.executor;
 
 import io.quorate.adapters.mysql.ChannelSettings;
+import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -257,7 +258,23 @@ final class StepCalls {
                 return;
             }
         }
+        if (step.threads() == Step.Threads.SQL) {
+            storeIfGtidsGoOff(step);
+        }
         connection.startReplication(step.channel(), threads(step.threads()));
+    }
+
+    private void storeIfGtidsGoOff(Step.StartReplication step) throws ServerException, StepFailure {
+        ReplicationStatus status = connection.readStatus();
+        Optional<GtidSet> received = status.channel(step.channel())
+                .filter(channel -> status.executed()
+                        .filter(channel::hasRecoverableRelayLogs)
+                        .isPresent())
+                .flatMap(ReplicationChannel::retrievedGtids);
+        if (received.isPresent()) {
+            stateStore.storeGtidsOff(step.key(), received.get());
+            StepFailure.require(askGuardAgain());
+        }
     }
 
     private void awaitExecuted(Step.AwaitExecuted step) throws ServerException, StepFailure {

@@ -34,6 +34,9 @@ public interface StepStateStore {
         return _ -> Verdict.unknown("this plan has no store for step state");
     }
 
+    /** A failure is ignored, because applying the relay logs matters more than restoring the setting. */
+    default void storeGtidsOff(InstanceKey replica, GtidSet received) {}
+
     /** Durably records that the replica is about to skip a transaction. No probe may have seen the error yet. */
     default void storeSkippedError(InstanceKey replica, int errorNumber) throws StepFailure {}
 

@@ -5,12 +5,14 @@ import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.control.act.gate.WriteGate;
 import io.quorate.model.ClearedSuperReadOnly;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Verdict;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Keeps the write gate's journal in the servers' records. As a store for steps, it saves nothing else. */
+/** Keeps the write gate's journal in the servers' records. As a store for steps, it saves only that and {@link GtidsOff}. */
 public record SuperReadOnlyJournal(ReplicatedLog log, Tasks tasks) implements WriteGate.Journal, StepStateStore {
 
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
@@ -34,5 +36,11 @@ public record SuperReadOnlyJournal(ReplicatedLog log, Tasks tasks) implements Wr
     @Override
     public WriteGate.Journal superReadOnlyJournal() {
         return this;
+    }
+
+    @Override
+    public void storeGtidsOff(InstanceKey replica, GtidSet received) {
+        tasks.waitFor(
+                new RecordWriter(log).put(replica, new GtidsOff(received, /* isRestoring= */ false)), COMMIT_TIMEOUT);
     }
 }

@@ -1,11 +1,9 @@
 package io.quorate.control.act.operations.run;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.quorate.adapters.mysql.binlog.TransactionStamps.Stamp;
-import io.quorate.adapters.mysql.LoggedHistory;
 import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.LoggedHistory;
+import io.quorate.adapters.mysql.binlog.TransactionStamps.Stamp;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.model.BinlogCoordinates;
@@ -14,6 +12,8 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a replica has received transactions that its source has since lost from the end of a binary log file. Unlike a
@@ -38,7 +38,8 @@ record LostBinlogTail(ServerConnections connections) {
         }
         LoggedHistory history = new LoggedHistory(connections.to(replica.key()).binaryLogs());
         try {
-            for (List<Stamp> start : new LoggedHistory(connections.to(source.key()).binaryLogs())
+            for (List<Stamp> start : new LoggedHistory(
+                            connections.to(source.key()).binaryLogs())
                     .firstAfterEachStart(source.serverId())) {
                 for (Stamp first : start) {
                     if (executed.contains(first.gtid()) && history.compare(first) == LoggedHistory.Match.OLDER) {

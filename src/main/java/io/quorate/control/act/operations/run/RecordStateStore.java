@@ -35,6 +35,11 @@ record RecordStateStore(OperationServices services, Topology topology) implement
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
+    public void storeGtidsOff(InstanceKey replica, GtidSet received) {
+        new SuperReadOnlyJournal(services.log(), services.tasks()).storeGtidsOff(replica, received);
+    }
+
+    @Override
     public void storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) throws StepFailure {
         LOG.info("resetting the GTID history [instance={}]; gtid_purged will be [{}]", key, retainedGtids.toLine());
         Commits.require(

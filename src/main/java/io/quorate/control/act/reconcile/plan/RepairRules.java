@@ -1,6 +1,7 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.model.ClearedSuperReadOnly;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecordEntry.OriginalNetTimeout;
@@ -26,6 +27,7 @@ public final class RepairRules {
             ReconnectIntent.class,
             OriginalNetTimeout.class,
             RelaxedSyncing.class,
+            GtidsOff.class,
             ClearedSuperReadOnly.class,
             IsolationFence.class,
             PendingSemiSync.class,
@@ -65,8 +67,11 @@ public final class RepairRules {
         END_ISOLATION_FENCE(Queue.OTHER, Trigger.TIMER),
         CONVERGE(Queue.OTHER, Trigger.TIMER),
         UNDO(Queue.OTHER, Trigger.PROBE),
+        RESTORE_GTIDS(Queue.OTHER, Trigger.TIMER),
         READ_RESTART(Queue.OTHER, Trigger.PROBE),
         CORRECT_COST(Queue.OTHER, Trigger.PROBE),
+        /** Follows {@link #CORRECT_COST}, because the restart may have lost commits that the successor never had. */
+        COMPARE_HISTORY(Queue.OTHER, Trigger.PROBE),
         CONFIRM_COMMITS(Queue.OTHER, Trigger.PROBE),
         RESTORE_SUPER_READ_ONLY(Queue.OTHER, Trigger.PROBE),
         REJOIN(Queue.OTHER, Trigger.PROBE),
@@ -107,6 +112,8 @@ public final class RepairRules {
             case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
             case CONVERGE -> ConvergenceRule.nextRepair(facts);
             case UNDO -> PrimaryWritesRule.nextRepair(facts);
+            case RESTORE_GTIDS -> GtidRestoreRule.nextRepair(facts);
+            case COMPARE_HISTORY -> HistoryRule.nextRepair(facts);
             case READ_RESTART -> RejoinRules.readRestart(facts);
             case CORRECT_COST -> CostRule.nextRepair(facts);
             case CONFIRM_COMMITS -> CommitConfirmationRule.nextRepair(facts);

@@ -13,12 +13,15 @@ import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.UncomparedGtids;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A repair that a rule requests for one server. The facts on which the rule based its decision may be outdated, so the
@@ -88,6 +91,19 @@ public sealed interface ServerRepair {
 
     /** Records how a failed primary's binary log ends before its restart. Changes no server. */
     record ReadRestart(InstanceKey server, LosslessEnd end) implements ServerRepair {}
+
+    /**
+     * Finds out whether a successor has the transactions that its former primary wrote after a restart. Changes no server.
+     *
+     * @param shared the GTIDs since that restart which both servers have
+     * @param others the servers that may hold transactions which the restart has lost
+     */
+    record CompareRestart(
+            Instance server, InstanceKey successor, GtidSet shared, Instant failedAt, Set<InstanceKey> others)
+            implements ServerRepair {}
+
+    /** Compares a replica's transactions with its primary's. Changes no server. */
+    record CompareReplica(InstanceKey replica, InstanceKey primary, UncomparedGtids entry) implements ServerRepair {}
 
     /** Changes only the replicated state. */
     record Commit(Change change) implements ServerRepair {}

@@ -12,6 +12,7 @@ import io.quorate.control.act.operations.executor.StepStateStore;
 import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry.OriginalNetTimeout;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -75,6 +76,11 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
         T result = call.run();
         markNetTimeoutRestored(server.key());
         return Optional.of(result);
+    }
+
+    @Override
+    public void storeGtidsOff(InstanceKey replica, GtidSet received) {
+        new SuperReadOnlyJournal(log, tasks).storeGtidsOff(replica, received);
     }
 
     @Override

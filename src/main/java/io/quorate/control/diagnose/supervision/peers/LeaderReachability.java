@@ -1,6 +1,5 @@
 package io.quorate.control.diagnose.supervision.peers;
 
-import java.util.concurrent.CompletionStage;
 import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Tracks the servers that the leader cannot reach. With shared probing such a server looks healthy, because another

@@ -1,16 +1,15 @@
 package io.quorate.control.diagnose.supervision.peers;
 
-import io.quorate.model.claims.ClaimPriority;
-import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.consensus.statemachine.Claims;
-import java.util.stream.Stream;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.peer.PeerChannel;
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.observe.probing.ProbeSharing;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.claims.ClaimPriority;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.PeerNode;
 import io.quorate.model.nodes.ProbePlan;
@@ -26,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

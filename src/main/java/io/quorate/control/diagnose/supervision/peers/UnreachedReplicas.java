@@ -1,17 +1,17 @@
 package io.quorate.control.diagnose.supervision.peers;
 
-import java.util.function.Function;
-import java.util.Set;
-import java.time.Instant;
 import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.nodes.PeerNode;
 import io.quorate.model.nodes.Vote;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Finds out whether the other nodes reach a replica that the leader cannot reach. A recovery runs on the leader, so only another leader
@@ -61,8 +61,10 @@ final class UnreachedReplicas {
             return NO;
         }
         nextCheckAt = now.plus(CHECK_INTERVAL);
-        Set<InstanceKey> failing = probes.failingReplicas(/* isSourceFailing= */ false).keySet();
-        List<InstanceKey> lasting = failing.stream().filter(failingAtLastCheck::contains).toList();
+        Set<InstanceKey> failing =
+                probes.failingReplicas(/* isSourceFailing= */ false).keySet();
+        List<InstanceKey> lasting =
+                failing.stream().filter(failingAtLastCheck::contains).toList();
         failingAtLastCheck = failing;
         if (lasting.isEmpty() || host.hasRunningWork()) {
             return NO;

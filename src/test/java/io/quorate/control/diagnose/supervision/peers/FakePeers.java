@@ -1,6 +1,5 @@
 package io.quorate.control.diagnose.supervision.peers;
 
-import java.util.Set;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;

@@ -24,7 +24,8 @@ class UnreachedReplicasTest {
 
     @BeforeEach
     void cutTheLeaderFromAReplica() {
-        Observation replica = topology.member(Topologies.key("db2")).orElseThrow().observation();
+        Observation replica =
+                topology.member(Topologies.key("db2")).orElseThrow().observation();
         for (FakeNode node : fakePeers.nodes) {
             for (Member member : topology.members()) {
                 node.peers.probeSharing().assignRole(member.observation(), /* isSource= */ false);
@@ -32,7 +33,7 @@ class UnreachedReplicasTest {
             ProbeFailure timeout = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "error", false);
             node.probeResult.complete(node == leader ? replica.failed(timeout, node.time(), node.time()) : replica);
         }
-        leader.peers.probeSharing().onPinged(replica.key(), /* isReached= */ false);
+        leader.peers.probeSharing().onPinged(replica.key(), /* isReachable= */ false);
     }
 
     @Test
@@ -57,7 +58,7 @@ class UnreachedReplicasTest {
 
     @Test
     void theLeaderStaysIfAnotherNodeMissesAnotherServer() {
-        fakePeers.nodes.getLast().peers.probeSharing().onPinged(Topologies.key("db3"), /* isReached= */ false);
+        fakePeers.nodes.getLast().peers.probeSharing().onPinged(Topologies.key("db3"), /* isReachable= */ false);
 
         fakePeers.advanceSeconds(60);
 

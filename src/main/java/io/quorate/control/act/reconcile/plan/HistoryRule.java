@@ -1,0 +1,99 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry.IntactRestart;
+import io.quorate.model.RecordEntry.ReusedGtids;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Restarts;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.Topology;
+import io.quorate.model.UncomparedGtids;
+import io.quorate.model.copy.PendingCopy;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Has binary logs compared where GTIDs cannot show whether a primary's restart during its failover has lost transactions. */
+final class HistoryRule {
+
+    private HistoryRule() {}
+
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        return facts.record()
+                .get(UncomparedGtids.class)
+                .flatMap(entry -> ofReplica(facts, entry))
+                .or(() -> facts.status()
+                        .filter(ServerStatus::isFenced)
+                        .flatMap(status -> ofFormerPrimary(facts, status)));
+    }
+
+    private static Optional<ServerRepair> ofReplica(ServerFacts facts, UncomparedGtids entry) {
+        return facts.reachableInstance(facts.key())
+                .flatMap(server -> server.gtid().executed())
+                .filter(executed -> executed.contains(entry.gtids()))
+                .flatMap(_ -> facts.topology().flatMap(Topology::primary))
+                .filter(primary -> primary.isLastCheckValid() && !primary.key().equals(facts.key()))
+                .map(primary -> new ServerRepair.CompareReplica(facts.key(), primary.key(), entry));
+    }
+
+    private static Optional<ServerRepair> ofFormerPrimary(ServerFacts facts, ServerStatus status) {
+        Observation observation = facts.state()
+                .recoveries()
+                .recovery(status.recoveryUid())
+                .flatMap(RecoveryRecord::ended)
+                .flatMap(ended -> facts.probedSince(facts.key(), ended))
+                .flatMap(_ -> facts.latestValidObservation())
+                .orElse(null);
+        Instant failedAt = facts.state().recoveries().failoverStart(status).orElse(null);
+        if (observation == null
+                || failedAt == null
+                || status.primary().equals(facts.key())
+                || facts.record().has(PendingCopy.class)
+                || !Restarts.mayHaveStartedAfter(observation, failedAt)) {
+            return Optional.empty();
+        }
+        Instance server = observation.instance().orElseThrow();
+        return facts.reachableInstance(status.primary())
+                .filter(_ -> isInDoubt(facts, server))
+                .flatMap(successor -> successor.gtid().executed())
+                .flatMap(executed -> LostTransactions.missingAtStart(server, executed))
+                .flatMap(sinceStart -> LostTransactions.reusedGtids(server, sinceStart))
+                .map(shared -> new ServerRepair.CompareRestart(
+                        server, status.primary(), shared, failedAt, others(facts, status)));
+    }
+
+    /** False also if probes have seen the loss, or an earlier restart has caused the reuse. */
+    private static boolean isInDoubt(ServerFacts facts, Instance server) {
+        return facts.record()
+                .get(ReusedGtids.class)
+                .map(entry -> entry.lostByHolder().isEmpty()
+                        && entry.gtids()
+                                .filter(gtids -> LostTransactions.missingAtStart(server, gtids)
+                                        .equals(entry.gtids()))
+                                .isPresent())
+                .orElseGet(() -> server.gtid()
+                        .binlogStart()
+                        .filter(start -> !facts.record().entries().contains(new IntactRestart(start.id())))
+                        .isPresent());
+    }
+
+    private static Set<InstanceKey> others(ServerFacts facts, ServerStatus status) {
+        Set<InstanceKey> others = new TreeSet<>();
+        Stream.concat(
+                        Stream.of(status.primary()),
+                        facts.statuses().all().stream()
+                                .filter(other -> other.recoveryUid().equals(status.recoveryUid()))
+                                .map(ServerStatus::key))
+                .flatMap(server -> facts.clusters().topologyOf(server).stream())
+                .flatMap(cluster -> cluster.members().stream().map(Member::key))
+                .forEach(others::add);
+        others.removeAll(Set.of(facts.key(), status.primary()));
+        return others;
+    }
+}
