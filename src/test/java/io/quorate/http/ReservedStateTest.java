@@ -33,6 +33,8 @@ class ReservedStateTest {
             "intact-restart",
             "lossless-until",
             "relaxed-syncing",
+            "gtids-off",
+            "uncompared-gtids",
             "semi-sync-pending",
             "replaced-source",
             "undo-pending");

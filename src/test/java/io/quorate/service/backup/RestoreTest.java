@@ -442,7 +442,8 @@ class RestoreTest {
                         "copy-pending",
                         "last-copy",
                         "acknowledgers",
-                        "lost-commits");
+                        "lost-commits",
+                        "uncompared-gtids");
         assertThat(report.warnings()).anyMatch(warning -> warning.contains("gtid-kept") && warning.contains("db2"));
     }
 
