@@ -8,6 +8,6 @@ import io.quorate.model.gtid.GtidSet;
  * @param received what the relay logs held then
  * @param isRestoring whether Quorate may have stopped the replica to turn GTIDs on again, and must start it
  */
-public record GtidsOff(GtidSet received, boolean isRestoring) implements RecordEntry {
+public record GtidsOff(String channel, GtidSet received, boolean isRestoring) implements RecordEntry {
     public static final String TAG = "gtids-off";
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +80,26 @@ class StoppedRelayLogsTest {
             faults.kill("db1");
 
             assertSuccessorHas(script.sim(), write);
+        });
+    }
+
+    @Test
+    void aNamedSuccessorWithSeveralSourcesAppliesItsRelayLogs() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            sim.addCluster("db1", "db2");
+            sim.server("db2").setSecondSource(Optional.of(sim.key("elsewhere")));
+            script.start();
+            sim.server("db2").stopReplication(ReplicationThreads.SQL);
+            Write write = script.commit("db1");
+            sim.await("the commit in the relay logs", () -> sim.server("db2").hasReceived(write));
+            sim.faults().stopReplica("db2");
+            sim.faults().kill("db1");
+
+            sim.await(sim.forceFailover("db1", Optional.of("db2")));
+
+            assertThat(sim.server("db2").hasRowOf(write)).isTrue();
         });
     }
 }

@@ -150,12 +150,11 @@ final class Channel {
     }
 
     boolean hasRecoverableRelayLogs() {
-        return server.secondSource.isEmpty()
-                && server.view
-                        .status()
-                        .channel("")
-                        .filter(channel -> channel.hasRecoverableRelayLogs(server.storage.executed()))
-                        .isPresent();
+        return server.view
+                .status()
+                .channel("")
+                .filter(channel -> channel.hasRecoverableRelayLogs(server.storage.executed()))
+                .isPresent();
     }
 
     /** The compound statement with which the JDBC gateway applies the relay logs of a stopped MariaDB channel. */

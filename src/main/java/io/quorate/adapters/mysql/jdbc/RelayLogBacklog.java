@@ -2,12 +2,17 @@ package io.quorate.adapters.mysql.jdbc;
 
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Inspects the events that a channel has received but not executed. A source that dies while sending a transaction
@@ -24,6 +29,7 @@ final class RelayLogBacklog {
     private static final Set<String> END_EVENT_TYPES = Set.of("xid", "xa_prepare", "transaction_payload");
     private static final Set<String> MARIADB_HEADER_TYPES =
             Set.of("Format_desc", "Start_encryption", "Rotate", "Gtid_list", "Binlog_checkpoint");
+    private static final Pattern MARIADB_GTID = Pattern.compile("GTID (\\d+-\\d+-\\d+)");
     private static final Set<String> END_STATEMENTS = Set.of("COMMIT", "ROLLBACK");
 
     private final ReplicationCommands commands;
@@ -85,19 +91,55 @@ final class RelayLogBacklog {
         return true;
     }
 
-    /** For MariaDB: whether the first event after the file headers begins a transaction. False if that cannot be determined quickly. */
-    boolean startsWithTransaction(Session session, BinlogCoordinates position) throws SQLException {
+    /** For MariaDB: the given coordinates, or those of the next transaction if they are within one. */
+    BinlogCoordinates afterPartialTransaction(Session session, BinlogCoordinates position) throws SQLException {
+        boolean isPartial = false;
         Optional<BinlogCoordinates> from = Optional.of(position);
-        for (int page = 0; page < MAX_PAGES_FOR_QUICK_CHECK && from.isPresent(); page++) {
+        while (from.isPresent()) {
             List<Row> events = readPage(session, from.get());
             for (Row event : events) {
-                if (!MARIADB_HEADER_TYPES.contains(event.textOrEmpty("event_type"))) {
-                    return isGtidEvent(event);
+                if (mariaDbGtid(event).isPresent()) {
+                    return isPartial ? BinlogCoordinates.relay(from.get().file(), event.numberOrZero("pos")) : position;
+                }
+                isPartial |= !MARIADB_HEADER_TYPES.contains(event.textOrEmpty("event_type"));
+            }
+            from = nextPageStart(from.get(), events);
+        }
+        throw SqlErrors.notSent("its relay logs hold no transaction after " + position);
+    }
+
+    /** For MariaDB: where the first unapplied transaction begins. Empty if an applied one follows it. Reads all relay logs. */
+    Optional<BinlogCoordinates> firstOfUnappliedTail(
+            Session session, BinlogCoordinates position, MariaDbGtidSet applied) throws SQLException {
+        Optional<BinlogCoordinates> first = Optional.empty();
+        Optional<BinlogCoordinates> from = Optional.of(position);
+        while (from.isPresent()) {
+            List<Row> events = readPage(session, from.get());
+            for (Row event : withoutLookahead(events)) {
+                MariaDbGtid gtid = mariaDbGtid(event).orElse(null);
+                if (gtid == null) {
+                    continue;
+                }
+                boolean isApplied = applied.last(gtid.domain())
+                        .filter(last -> last.sequence() >= gtid.sequence())
+                        .isPresent();
+                if (isApplied && first.isPresent()) {
+                    return Optional.empty();
+                }
+                if (!isApplied && first.isEmpty()) {
+                    first = Optional.of(BinlogCoordinates.relay(from.get().file(), event.numberOrZero("pos")));
                 }
             }
             from = nextPageStart(from.get(), events);
         }
-        return false;
+        return first;
+    }
+
+    private static Optional<MariaDbGtid> mariaDbGtid(Row event) {
+        Matcher gtid = MARIADB_GTID.matcher(event.textOrEmpty("info"));
+        return event.textOrEmpty("event_type").equals("Gtid") && gtid.find()
+                ? Optional.of(MariaDbGtidSet.parse(gtid.group(1)).lastGtids().getFirst())
+                : Optional.empty();
     }
 
     /** Drops the extra event that was read only to find the start of the next page. */

@@ -6,6 +6,7 @@ import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.adapters.mysql.sql.SqlText;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.ReplicationChannel;
 import java.sql.SQLException;
@@ -18,6 +19,10 @@ import java.util.Optional;
  */
 record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationCommands commands, String channel) {
 
+    private static final String VARIABLES =
+            "SELECT @@gtid_slave_pos AS applied, @@gtid_ignore_duplicates AS ignores_duplicates,"
+                    + " @@slave_parallel_threads > 0 AND @@slave_parallel_mode <> 'none' AS is_parallel";
+
     /** After the timeout, the SQL thread goes on and GTIDs stay off, because turning them on would delete the rest. A delay stays. */
     void applyIfRecoverable(Session session, Duration timeout) throws SQLException {
         if (!commands.isMariaDb(session)) {
@@ -26,11 +31,15 @@ record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationComm
         ReplicationStatus status = statusSource.read(session);
         ReplicationChannel stopped = status.channel(channel).orElse(null);
         if (stopped == null
-                || ClusterScope.channelsWithSource(status.channels()).size() > 1
                 || status.executed().filter(stopped::hasRecoverableRelayLogs).isEmpty()) {
             return;
         }
-        requireSafeStart(session, stopped);
+        Row variables = session.query(VARIABLES).getFirst();
+        if (variables.isYes("ignores_duplicates")
+                && ClusterScope.channelsWithSource(status.channels()).size() > 1) {
+            throw refusal("gtid_ignore_duplicates has no effect while GTIDs are off");
+        }
+        BinlogCoordinates start = findStart(session, stopped, variables);
         Optional<Row> row = commands.status(session, channel);
         // The handler runs if another session has started a thread, which makes {@code CHANGE MASTER} fail.
         session.query("""
@@ -44,8 +53,8 @@ record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationComm
             END IF;
             END""".formatted(
                         SqlText.quote(channel),
-                        SqlText.quote(stopped.relayCoordinates().file()),
-                        stopped.relayCoordinates().position(),
+                        SqlText.quote(start.file()),
+                        start.position(),
                         row.flatMap(options -> options.text("slave_heartbeat_period"))
                                 .map(period -> ", MASTER_HEARTBEAT_PERIOD = " + period)
                                 .orElse(""),
@@ -60,21 +69,28 @@ record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationComm
      * Parallel workers can stop at different places in several GTID domains. The server then moves the coordinates back to the start of a
      * file, and only parallel workers skip what is applied. Source: MariaDB, {@code restart_gtid_pos} in {@code slave.cc}.
      */
-    private void requireSafeStart(Session session, ReplicationChannel stopped) throws SQLException {
-        if (stopped.relayCoordinates().position() > BinlogCopy.FIRST_EVENT_POSITION
+    private BinlogCoordinates findStart(Session session, ReplicationChannel stopped, Row variables)
+            throws SQLException {
+        BinlogCoordinates from = stopped.relayCoordinates();
+        if (from.position() > BinlogCopy.FIRST_EVENT_POSITION
                 || stopped.retrievedGtids()
                                 .orElseThrow()
                                 .fold(_ -> 1, set -> set.domainIds().size())
                         == 1) {
-            return;
+            return from;
         }
-        boolean isParallel = Row.firstOf(
-                        session.query("SELECT @@slave_parallel_threads > 0 AND @@slave_parallel_mode <> 'none'"))
-                .equals(Optional.of("1"));
-        if (!isParallel
-                || !new RelayLogBacklog(commands, channel).startsWithTransaction(session, stopped.relayCoordinates())) {
-            throw SqlErrors.notSent(
-                    "applying its relay logs could repeat a transaction, and a start would delete them");
+        RelayLogBacklog backlog = new RelayLogBacklog(commands, channel);
+        if (variables.isYes("is_parallel")) {
+            // The workers must see the applied GTIDs to know where to stop skipping.
+            return backlog.afterPartialTransaction(session, from);
         }
+        return backlog.firstOfUnappliedTail(session, from, MariaDbPosition.parse(variables.textOrEmpty("applied")))
+                .orElseThrow(
+                        () -> refusal("only parallel replication can skip the applied transactions among the others"));
+    }
+
+    private static SQLException refusal(String reason) {
+        return SqlErrors.notSent(
+                "a start would delete its relay logs, and applying them could repeat a transaction: " + reason);
     }
 }

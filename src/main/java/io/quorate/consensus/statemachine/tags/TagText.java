@@ -49,6 +49,7 @@ public final class TagText {
     private static final Pattern ACKNOWLEDGERS = Pattern.compile("count:(\\d{1,9});required:(\\d{1,9});servers:(.*)");
     private static final Pattern LOST_COMMITS = Pattern.compile("(known|possible);recovery:(.+)");
     private static final Pattern SYNCING = Pattern.compile("binlog:(\\d{1,10});redo:(\\d);since:(\\d{1,15})");
+    private static final Pattern GTIDS_OFF = Pattern.compile("(\\S+)( restoring)? channel:(.*)");
     private static final Pattern ROLE = Pattern.compile("semi-sync:([^;]+);events:(on|off)");
     private static final Pattern SEMI_SYNC =
             Pattern.compile("(\\d{1,19})ms/(\\d{1,9})/(wait_no_replica|fall_back)/(AFTER_SYNC|AFTER_COMMIT)");
@@ -89,7 +90,8 @@ public final class TagText {
             case RelaxedSyncing(CommitSyncing original, Instant since) ->
                 "binlog:" + original.syncBinlog() + ";redo:" + original.flushRedoLog() + ";since:"
                         + since.toEpochMilli();
-            case GtidsOff off -> off.received().toLine() + (off.isRestoring() ? " restoring" : "");
+            case GtidsOff off ->
+                off.received().toLine() + (off.isRestoring() ? " restoring" : "") + " channel:" + off.channel();
             case UncomparedGtids uncompared -> uncompared.gtids().toLine();
             case IntactRestart restart -> restart.startId();
             case PrimaryRole role ->
@@ -163,8 +165,10 @@ public final class TagText {
                         new CommitSyncing(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))),
                         Instant.ofEpochMilli(Long.parseLong(parts.group(3))));
             }
-            case GtidsOff.TAG ->
-                new GtidsOff(GtidSet.parse(text.replace(" restoring", "")), text.endsWith(" restoring"));
+            case GtidsOff.TAG -> {
+                Matcher parts = match(GTIDS_OFF, text);
+                yield new GtidsOff(parts.group(3), GtidSet.parse(parts.group(1)), parts.group(2) != null);
+            }
             case UncomparedGtids.TAG -> new UncomparedGtids(GtidSet.parse(text));
             case "intact-restart" -> new IntactRestart(text);
             case PrimaryRole.TAG -> {

@@ -1,6 +1,7 @@
 package io.quorate.adapters.mysql.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.mysql.MySqlFixture;
@@ -25,6 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SuppressWarnings("NullAway.Init") // set by each test
 class StoppedRelayLogsIT {
 
+    /** Larger than the smallest relay log file. */
+    private static final String LONG_CHANGE = "INSERT INTO d.wide VALUES ('" + "x".repeat(5000) + "')";
+
+    private int maxRelayLogBytes = 1 << 30;
     private SandboxServer primary;
     private SandboxServer replica;
 
@@ -39,12 +44,17 @@ class StoppedRelayLogsIT {
         replica.replication().replicateFrom(primary, ChannelSpec.standard());
         replica.execute(
                 "STOP SLAVE",
+                "SET GLOBAL max_relay_log_size = " + maxRelayLogBytes,
+                "SET SESSION max_relay_log_size = " + maxRelayLogBytes,
                 "SET GLOBAL slave_parallel_threads = " + workers,
                 "CHANGE MASTER TO MASTER_HEARTBEAT_PERIOD = 7, MASTER_USE_GTID = " + useGtid,
                 "START SLAVE");
-        primary.execute("CREATE DATABASE d", "CREATE TABLE d.t (id INT)");
+        primary.execute("CREATE DATABASE d", "CREATE TABLE d.t (id INT)", "CREATE TABLE d.wide (text TEXT)");
         await().until(() -> replica.queryOne("SELECT @@gtid_slave_pos").equals(committed()));
-        primary.execute(useSecondDomain, "INSERT INTO d.t VALUES (1)");
+        primary.execute(useSecondDomain, "BEGIN", "INSERT INTO d.t VALUES (1)", LONG_CHANGE, LONG_CHANGE, "COMMIT");
+        await().until(() -> replica.queryOne("SELECT @@gtid_slave_pos").equals(committed()));
+        // The next rotation makes the server release the relay log files that it has applied.
+        primary.execute(LONG_CHANGE);
         await().until(() -> replica.queryOne("SELECT @@gtid_slave_pos").equals(committed()));
         replica.execute("STOP SLAVE SQL_THREAD");
         primary.execute(
@@ -123,5 +133,38 @@ class StoppedRelayLogsIT {
 
         assertThat(rows()).contains("1,2,3,4");
         assertThat(status("Using_Gtid")).contains("Slave_Pos");
+    }
+
+    /** Parallel workers have left the coordinates at the start of a file that holds applied events. */
+    @ParameterizedTest
+    @CsvSource({"4096, 4", "4096, 0", "1000000, 0"})
+    void skipsTheAppliedStartOfAFile(int fileBytes, int laterWorkers) throws Exception {
+        maxRelayLogBytes = fileBytes;
+        stopWithBacklog(ServerDistribution.MARIADB_11_8, "Slave_Pos", 4, /* secondDomain= */ 2);
+        replica.execute("SET GLOBAL slave_parallel_threads = " + laterWorkers);
+
+        startSqlThread();
+
+        assertThat(rows()).contains("1,2,3,4");
+        assertThat(replica.queryOne("SELECT COUNT(*) FROM d.wide")).contains("3");
+    }
+
+    @Test
+    void appliesTheRelayLogsOfOneOfSeveralSourcesUnlessDuplicatesAreExpected() throws Exception {
+        stopWithBacklog(ServerDistribution.MARIADB_11_8, "Slave_Pos", 0);
+        try (SandboxServer other =
+                TestServers.sandbox(ServerDistribution.MARIADB_11_8).start(ServerDistribution.MARIADB_11_8)) {
+            replica.execute(
+                    "CHANGE MASTER 'other' TO MASTER_HOST = '127.0.0.1', MASTER_USER = 'none', MASTER_PORT = "
+                            + other.port(),
+                    "SET GLOBAL gtid_ignore_duplicates = ON");
+            assertThatThrownBy(this::startSqlThread).isInstanceOf(ServerException.class);
+            replica.execute("SET GLOBAL gtid_ignore_duplicates = OFF", "START SLAVE 'other' SQL_THREAD");
+
+            startSqlThread();
+
+            assertThat(rows()).contains("1,2,3,4");
+            assertThat(status("Using_Gtid")).contains("Slave_Pos");
+        }
     }
 }

@@ -44,7 +44,7 @@ public final class TestTags {
                 lost-commits=possible;recovery:17:a
                 relaxed-syncing=binlog:1;redo:1;since:1800000000123
                 cleared-super-read-only=2026-01-02T03:04:05.678Z
-                gtids-off=0-1-5 restoring
+                gtids-off=0-1-5 restoring channel:sales
                 uncompared-gtids=0-1-5
                 intact-restart=mysql-bin.000002
                 role-before-restart=semi-sync:5000ms/1/wait_no_replica/AFTER_SYNC;events:on

@@ -29,6 +29,7 @@ import io.quorate.control.act.operations.pseudogtid.CorrelationException;
 import io.quorate.control.act.operations.pseudogtid.LogServer;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterScope;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.Instance;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Verdict;
@@ -272,7 +273,8 @@ final class StepCalls {
                         .isPresent())
                 .flatMap(ReplicationChannel::retrievedGtids);
         if (received.isPresent()) {
-            stateStore.storeGtidsOff(step.key(), received.get());
+            stateStore.storeGtidsOff(
+                    step.key(), new GtidsOff(step.channel(), received.get(), /* isRestoring= */ false));
             StepFailure.require(askGuardAgain());
         }
     }

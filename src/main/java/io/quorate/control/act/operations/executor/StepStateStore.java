@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.executor;
 
 import io.quorate.control.act.gate.WriteGate;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
@@ -35,7 +36,7 @@ public interface StepStateStore {
     }
 
     /** A failure is ignored, because applying the relay logs matters more than restoring the setting. */
-    default void storeGtidsOff(InstanceKey replica, GtidSet received) {}
+    default void storeGtidsOff(InstanceKey replica, GtidsOff entry) {}
 
     /** Durably records that the replica is about to skip a transaction. No probe may have seen the error yet. */
     default void storeSkippedError(InstanceKey replica, int errorNumber) throws StepFailure {}

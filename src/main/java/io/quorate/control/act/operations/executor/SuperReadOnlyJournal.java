@@ -8,7 +8,6 @@ import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.GtidsOff;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Verdict;
-import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -39,8 +38,7 @@ public record SuperReadOnlyJournal(ReplicatedLog log, Tasks tasks) implements Wr
     }
 
     @Override
-    public void storeGtidsOff(InstanceKey replica, GtidSet received) {
-        tasks.waitFor(
-                new RecordWriter(log).put(replica, new GtidsOff(received, /* isRestoring= */ false)), COMMIT_TIMEOUT);
+    public void storeGtidsOff(InstanceKey replica, GtidsOff entry) {
+        tasks.waitFor(new RecordWriter(log).put(replica, entry), COMMIT_TIMEOUT);
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
 import io.quorate.control.act.operations.plan.EquivalentCoordinates.ServerCoordinates;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DataErrors;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecordEntry;
@@ -35,8 +36,8 @@ record RecordStateStore(OperationServices services, Topology topology) implement
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public void storeGtidsOff(InstanceKey replica, GtidSet received) {
-        new SuperReadOnlyJournal(services.log(), services.tasks()).storeGtidsOff(replica, received);
+    public void storeGtidsOff(InstanceKey replica, GtidsOff entry) {
+        new SuperReadOnlyJournal(services.log(), services.tasks()).storeGtidsOff(replica, entry);
     }
 
     @Override

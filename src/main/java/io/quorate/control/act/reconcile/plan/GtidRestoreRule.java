@@ -49,7 +49,10 @@ final class GtidRestoreRule {
                         .isEmpty()) {
             return Optional.empty();
         }
-        ReplicationChannel channel = server.channel().orElse(null);
+        ReplicationChannel channel = server.channels().stream()
+                .filter(found -> found.name().equals(entry.channel()))
+                .findFirst()
+                .orElse(null);
         if (channel == null || (channel.usesGtid() && (!entry.isRestoring() || channel.isReplicating()))) {
             return Optional.of(facts.removal(GtidsOff.class));
         }
@@ -64,7 +67,7 @@ final class GtidRestoreRule {
         boolean isReady = isReady(server, channel, entry);
         if (channel.isReplicating() && isReady != entry.isRestoring()) {
             return Optional.of(new ServerRepair.Commit(
-                    RecordChange.put(key, facts.record(), new GtidsOff(entry.received(), isReady))));
+                    RecordChange.put(key, facts.record(), new GtidsOff(entry.channel(), entry.received(), isReady))));
         }
         if (!entry.isRestoring() && !(isReady && channel.ioThread() == ThreadState.STOPPED)) {
             return Optional.empty();
@@ -109,6 +112,12 @@ final class GtidRestoreRule {
             return "turn GTIDs on again on " + key;
         }
 
+        /** The source selects the cluster, and with it the channel of a multi-source replica. */
+        @Override
+        public List<InstanceKey> namedServers() {
+            return List.of(key, source);
+        }
+
         @Override
         public OperationScope scope(Topology knownTopology) {
             return OperationScope.changing(List.of(key)).alsoProbing(List.of(source));
@@ -119,6 +128,7 @@ final class GtidRestoreRule {
             return context.requireReachable(source)
                     .then(_ -> context.requireReplica(key))
                     .plan(replica -> replica.source().equals(source)
+                                    && replica.channel().name().equals(entry.channel())
                                     && (entry.isRestoring() || replica.channel().ioThread() == ThreadState.STOPPED)
                             ? restore(replica)
                             : PlanningResult.Refusal.of(RefusalCode.TOPOLOGY_CHANGED, key + " has just been changed"));

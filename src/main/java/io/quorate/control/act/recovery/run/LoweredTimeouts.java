@@ -10,9 +10,9 @@ import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.executor.StepStateStore;
 import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
+import io.quorate.model.GtidsOff;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry.OriginalNetTimeout;
-import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -79,8 +79,8 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
     }
 
     @Override
-    public void storeGtidsOff(InstanceKey replica, GtidSet received) {
-        new SuperReadOnlyJournal(log, tasks).storeGtidsOff(replica, received);
+    public void storeGtidsOff(InstanceKey replica, GtidsOff entry) {
+        new SuperReadOnlyJournal(log, tasks).storeGtidsOff(replica, entry);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.quorate.control.act.recovery.plan.failover;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
-import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -145,9 +144,8 @@ record Candidate(
     }
 
     private boolean discardsRelayLogsOnStart() {
-        boolean isRecoverable = member.observation().multiSource().isEmpty()
-                && !ClusterScope.isMultiSource(instance)
-                && executed.filter(channel::hasRecoverableRelayLogs).isPresent();
+        boolean isRecoverable =
+                executed.filter(channel::hasRecoverableRelayLogs).isPresent();
         return channel.wouldPurgeRelayLogs() && !channel.sqlError().isPresent() && !isRecoverable;
     }
 
