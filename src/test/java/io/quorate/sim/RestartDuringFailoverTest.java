@@ -1,5 +1,7 @@
 package io.quorate.sim;
 
+import io.quorate.model.RecoveryCost;
+import io.quorate.model.RecoveryRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
@@ -40,11 +42,7 @@ class RestartDuringFailoverTest {
             sim.server("db2").setConnectRetry(Duration.ofMillis(1));
             sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
             sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
-            if (loss == Loss.HELD_BY_UNREACHABLE_REPLICA) {
-                // No client sees the lost commit succeed.
-                sim.server("db2").enableSemiSyncReplica();
-                sim.server("db1").enableSemiSyncSource(Duration.ofSeconds(1));
-            }
+            
             script.start();
             script.commit("db1");
             var _ = sim.forceFailover("db1", Optional.of("db2"));
@@ -52,14 +50,16 @@ class RestartDuringFailoverTest {
             if (loss == Loss.HELD_BY_UNREACHABLE_REPLICA) {
                 sim.faults().delayReceiver("db2", Duration.ofMillis(500));
             }
-            var _ = sim.network().addClient("last").write(sim.server("db1"));
+            script.commit("db1");
             sim.sleep(Duration.ofMillis(50));
             sim.faults().beginOutage("db3", Faults.Outage.ISOLATE);
 
             script.restart("db1", /* isWritable= */ true, loss == Loss.NONE ? 0 : 1);
             script.commit("db1");
 
-            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            RecoveryRecord failover = sim.awaitRecovery();
+            assertThat(failover.successor()).contains(sim.key("db2"));
+            assertThat(failover.cost().orElseThrow().verdict()).isNotEqualTo(RecoveryCost.Verdict.NOTHING_LOST);
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
             boolean hasDiverged = loss == Loss.HELD_BY_SUCCESSOR;
             assertThat(sim.tags("db1").containsKey(ReusedGtids.TAG)).as("tag").isEqualTo(hasDiverged);

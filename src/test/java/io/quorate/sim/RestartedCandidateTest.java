@@ -208,10 +208,13 @@ class RestartedCandidateTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Flavor.class)
-    void aResumedFailoverTakesWhatItsResetCandidateHasLostFromThatCandidatesReplica(Flavor flavor) {
+    @CsvSource({"MYSQL, false", "MARIADB, false", "MYSQL, true", "MARIADB, true"})
+    void aResumedFailoverTakesWhatItsResetCandidateHasLostFromThatCandidatesReplica(Flavor flavor, boolean isLossless) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();
+            if (isLossless) {
+                RecommendedConfiguration.applyTo(sim);
+            }
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
             script.start();

@@ -530,19 +530,13 @@ class UnattendedRecoveryTest {
         });
     }
 
-    /** A known issue: no client has seen either commit succeed, so one of the servers should be opened. */
-    @Test
-    void expectedFailureUnacknowledgedCommitsOnThePrimaryAndItsCandidateNeedAPerson() {
+    /** No client has seen either commit succeed. db3 has followed db1, so only db2's commit is proved to have reached none. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void thePrimaryIsReopenedIfItsCandidateHoldsOnlyUnacknowledgedCommits(Flavor flavor) {
         Consumer<Simulation> settings =
                 sim -> sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
-        run(Flavor.MARIADB, List.of("", "", ""), settings, script -> {
-            Simulation sim = script.sim();
-            sim.faults()
-                    .beforeStatement(
-                            RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE),
-                            () -> sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES));
-            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
-            Write onPrimary = sim.network().addClient("first").write(sim.server("db1"));
+        run(flavor, List.of("", "", ""), settings, script -> { Simulation sim = script.sim(); sim.faults() .beforeStatement( RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE), () -> sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES)); sim.faults().beginOutage("db1", Faults.Outage.ISOLATE); Write onPrimary = sim.network().addClient("first").write(sim.server("db1"));
             sim.await("the promotion", sim.server("db2")::isWritable);
             Write onCandidate = sim.network().addClient("second").write(sim.server("db2"));
 
@@ -552,13 +546,40 @@ class UnattendedRecoveryTest {
             sim.sleep(SEVERAL_PROBES.multipliedBy(3));
 
             assertThat(List.of(onPrimary, onCandidate)).noneMatch(Write::isAcknowledged);
-            assertThat(writer(sim)).isEmpty();
+            script.awaitCluster("db1", "db3");
+            assertThat(sim.server("db2").isReadOnly()).isTrue();
         });
     }
 
+    /** db2's own replica may have acknowledged the commits of db2, but none can have acknowledged those of db1. */
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aCommitIsKeptThatARestartedReplicaAcknowledgesDuringTheCatchUp(Flavor flavor) {
+    void theFailoverIsCompletedIfThePrimaryHoldsOnlyUnacknowledgedCommits(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.configure(DurabilityKeys.DURABILITY, "lossless");
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            sim.sleep(Duration.ofSeconds(7));
+            Faults faults = sim.faults();
+            faults.beforeStatement(statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE, () -> {
+                faults.beginOutage("db2", Faults.Outage.ISOLATE);
+                faults.runAfter(Duration.ofMillis(700), () -> faults.endOutage("db1"));
+                faults.runAfter(Duration.ofSeconds(7), () -> faults.endOutage("db2"));
+            });
+
+            faults.beginOutage("db1", Faults.Outage.ISOLATE);
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.sleep(SEVERAL_PROBES);
+ script.awaitCluster("db2", "db3"); assertThat(sim.server("db1").isReadOnly()).isTrue(); }); }
+
+ @ParameterizedTest
+ @EnumSource(Flavor.class)
+ void aCommitIsKeptThatARestartedReplicaAcknowledgesDuringTheCatchUp(Flavor flavor) {
         Consumer<Simulation> settings =
                 sim -> sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
         run(flavor, List.of("", "", ""), settings, script -> {

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.plan.converge;
 
+import java.time.Instant;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
@@ -125,7 +126,7 @@ public final class PrimaryWrites {
         if (!takesNoWrites(candidate)) {
             return new Wait(describeWrites(candidate));
         }
-        if (!hasAllOf(candidate, oldPrimary)) {
+        if (!hasAllOf(candidate, oldPrimary) && !lacksOnlyUnacknowledged(candidate, oldPrimary)) {
             return new Wait(describeLack(candidate, oldPrimary));
         }
         if (hasAll(oldPrimary, candidate.gtid().executed())) {
@@ -188,7 +189,9 @@ public final class PrimaryWrites {
         if (isUnpromotedReplica(other)) {
             return Checked.of(oldPrimary);
         }
-        if (!hasAllOf(oldPrimary, other) && !hasOnlyOlderErrantGtids(other, oldPrimary)) {
+        if (!hasAllOf(oldPrimary, other)
+                && !hasOnlyOlderErrantGtids(other, oldPrimary)
+                && !(isOvertakenCandidate(other, oldPrimary) && lacksOnlyUnacknowledged(oldPrimary, other))) {
             return refused(describeLack(oldPrimary, other));
         }
         Observation observation = planContext.member(primary).orElseThrow().observation();
@@ -206,6 +209,22 @@ public final class PrimaryWrites {
         return hasReplicatedWrites
                 ? refused("a replica has transactions of " + other.key() + " that " + primary + " lacks")
                 : Checked.of(oldPrimary);
+    }
+
+    /** A candidate that has all the old primary's acknowledged commits is promoted instead, as its failover had decided. */
+    private boolean isOvertakenCandidate(Instance server, Instance oldPrimary) {
+        return intent.possibleWriters().contains(server.key()) && !hasAllOf(server, oldPrimary) && !lacksOnlyUnacknowledged(server, oldPrimary);
+    }
+
+    /** A takeover's target can take writes while the old primary's replicas still acknowledge. */
+    private boolean lacksOnlyUnacknowledged(Instance survivor, Instance other) {
+        // The entry of a primary that has restarted writable is younger than its failover.
+        Instant since = intent.attempts().stream()
+                .map(RecoveryRecord::startedAt)
+                .filter(intent.writes().since()::isAfter)
+                .findFirst()
+                .orElse(intent.writes().since());
+        return !intent.mayWriteWithSource() && (other.version().isMariaDb() || other.gtid().supportsOracleGtid()) && new UnacknowledgedCommits(planContext, since).isSafeToLeave(other, survivor);
     }
 
     /** A takeover's target can take writes that look errant. */

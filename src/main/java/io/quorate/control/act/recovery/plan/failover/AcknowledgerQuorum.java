@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.plan.failover;
 
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.base.text.Plurals;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -97,7 +98,9 @@ public final class AcknowledgerQuorum {
 
     /** Whether too many members are in doubt, or a primary that was just demoted is missing, whichever replica is promoted. */
     boolean isOutOfReach(Measurement measurement) {
-        return !doubts(key -> checkProbes(key).and(() -> checkMeasurement(key, measurement)))
+        return !doubts(key -> receivedBeforeReset(key).isPresent()
+                                ? Verdict.allowed()
+                                : checkProbes(key).and(() -> checkMeasurement(key, measurement)))
                         .isEmpty()
                 || !measurement
                         .positions()
@@ -112,11 +115,7 @@ public final class AcknowledgerQuorum {
      * @param loss the transactions that no reachable replica has received
      */
     List<String> doubts(Measurement measurement, CandidateSet candidateSet, CatchUp catchUp, Optional<Loss> loss) {
-        List<String> doubts = new ArrayList<>(doubts(key -> checkProbes(key)
-                .and(() -> checkMeasurement(key, measurement))
-                .and(() -> isSilenced(key)
-                        ? checkSilenced(key, candidateSet, catchUp)
-                        : checkPosition(key, candidateSet, catchUp))));
+        List<String> doubts = new ArrayList<>(doubts(key -> check(key, measurement, candidateSet, catchUp)));
         // The members vouch only for the failed primary's own commits: their move to it discarded their relay logs.
         failure.takeovers().demotedPrimaries().stream()
                 .filter(key -> !measurement.positions().containsKey(key)
@@ -129,6 +128,25 @@ public final class AcknowledgerQuorum {
         loss.filter(missing -> !wasWaitingForAcknowledgement(missing))
                 .ifPresent(missing -> doubts.add("no reachable replica has received " + missing.transactions()));
         return doubts;
+    }
+
+    private Verdict check(InstanceKey key, Measurement measurement, CandidateSet candidateSet, CatchUp catchUp) {
+        GtidSet beforeReset = receivedBeforeReset(key).orElse(null);
+        if (beforeReset != null) {
+            return reaches(catchUp, new ReplicationProgress.Transactions(beforeReset))
+                    ? Verdict.allowed()
+                    : Verdict.unknown("had received transactions that the successor cannot get");
+        }
+        return checkProbes(key)
+                .and(() -> checkMeasurement(key, measurement))
+                .and(() -> isSilenced(key)
+                        ? checkSilenced(key, candidateSet, catchUp)
+                        : checkPosition(key, candidateSet, catchUp));
+    }
+
+    /** With a higher count, the attempt that has reset the candidate may have had doubts about it. One such member is then tolerated anyway. */
+    private Optional<GtidSet> receivedBeforeReset(InstanceKey key) {
+        return Optional.ofNullable(failure.resetCandidates().get(key)).filter(_ -> count == 1);
     }
 
     private List<String> doubts(Function<InstanceKey, Verdict> check) {

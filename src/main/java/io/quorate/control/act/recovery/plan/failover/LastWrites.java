@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param executed empty without GTIDs
  * @param binlogEnd the end of its binary log; empty if it has none
- * @param isFinal whether the failover had stopped the primary's writes, so that these include every acknowledged commit
+ * @param isFinal whether the failover had stopped the primary's writes, and no restart can have lost one, so that these include every acknowledged commit
  */
 public record LastWrites(
         Optional<GtidSet> executed, Optional<BinlogCoordinates> binlogEnd, Instant readAt, boolean isFinal) {

@@ -36,6 +36,7 @@ import java.util.Set;
  * @param required the transactions that earlier recoveries have found, and that the failed server's last probe does not show
  * @param silencedReplicas replicas that could not be stopped, but whose connection to the failed server was ended. Their
  *     probes in {@code topology} are newer than that
+ * @param resetCandidates the lost candidates of earlier attempts that can acknowledge nothing more, each with all that it has received
  */
 public record PrimaryFailure(
         Topology topology,
@@ -47,7 +48,8 @@ public record PrimaryFailure(
         Optional<LastWrites> finalWrites,
         RecentTakeovers takeovers,
         Optional<GtidSet> required,
-        Set<InstanceKey> silencedReplicas) {
+        Set<InstanceKey> silencedReplicas,
+ Map<InstanceKey, GtidSet> resetCandidates) {
     public PrimaryFailure {
         silencedReplicas = Set.copyOf(silencedReplicas);
         reprobedPositions = Map.copyOf(reprobedPositions);
@@ -70,7 +72,7 @@ public record PrimaryFailure(
                 Optional.empty(),
                 RecentTakeovers.NONE,
                 Optional.empty(),
-                Set.of());
+                Set.of(), Map.of());
     }
 
     public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
@@ -84,7 +86,7 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                silencedReplicas);
+                silencedReplicas, resetCandidates);
     }
 
     /** @param recoveries the whole recovery history */
@@ -100,7 +102,7 @@ public record PrimaryFailure(
                 finalWrites,
                 RecentTakeovers.of(topology, failedMember(), recoveries, statuses),
                 required,
-                silencedReplicas);
+                silencedReplicas, resetCandidates);
     }
 
     public PrimaryFailure withSilenced(InstanceKey replica) {
@@ -116,7 +118,7 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                replicas);
+                replicas, resetCandidates);
     }
 
     /**
@@ -141,6 +143,10 @@ public record PrimaryFailure(
         return expected;
     }
 
+    public PrimaryFailure withResetCandidate(InstanceKey candidate, GtidSet received) {
+        return new PrimaryFailure(topology, failed, designatedSuccessor, reprobedPositions, stoppedByRecovery, otherCoPrimary, finalWrites, takeovers, required, silencedReplicas, Map.of(candidate, received));
+    }
+
     public PrimaryFailure withTopology(Topology newTopology) {
         return new PrimaryFailure(
                 newTopology,
@@ -152,7 +158,7 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                silencedReplicas);
+                silencedReplicas, resetCandidates);
     }
 
     public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
@@ -166,7 +172,7 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                silencedReplicas);
+                silencedReplicas, resetCandidates);
     }
 
     /**
@@ -192,7 +198,7 @@ public record PrimaryFailure(
                 Optional.of(lastWrites),
                 takeovers,
                 required,
-                silencedReplicas);
+                silencedReplicas, resetCandidates);
     }
 
     /** Adds what the cluster's intent requires. The planner judges the transactions of the last probe by other rules. */
@@ -209,7 +215,7 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 unprobed,
-                silencedReplicas);
+                silencedReplicas, resetCandidates);
     }
 
     /**
@@ -242,7 +248,7 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                silencedReplicas);
+                silencedReplicas, resetCandidates);
     }
 
     /** The other co-primary, if it is writable and a different server is to be promoted. */

@@ -169,7 +169,8 @@ final class EarlierCandidates {
         Observation lost = IndirectReplicas.asLost(
                 probed.member(key).orElseThrow().observation().withInstance(asReplica),
                 context.tasks().instant());
-        PrimaryFailure failure = state.failure.withTopology(IndirectReplicas.replacing(probed, List.of(lost)));
+        PrimaryFailure failure = state.failure.withTopology(IndirectReplicas.replacing(probed, List.of(lost)))
+   .withResetCandidate(key, context.clusterRecord().required().orElseThrow().set());
         return planner.preview(failure) instanceof RecoveryPlan plan && !plan.leavesTransactionsBehind()
                 ? Optional.of(failure)
                 : Optional.empty();

@@ -1,5 +1,8 @@
 package io.quorate.control.act.recovery.run.failover;
 
+import java.time.Instant;
+import io.quorate.model.Member;
+import io.quorate.model.SettingRule;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -62,7 +65,7 @@ final class LastCommitWait {
         if (!hasStoppedWrites && !context.failedServerPing().isReachable()) {
             return failure;
         }
-        Optional<LastWrites> lastWrites = readLastWrites(failure.failed(), hasStoppedWrites);
+        Optional<LastWrites> lastWrites = readLastWrites(failure.topology().member(failure.failed()).orElseThrow(), hasStoppedWrites);
         if (lastWrites.isEmpty()) {
             context.record(
                     "the last commit of " + failure.failed() + " is unknown; not waiting for replicas to receive it");
@@ -76,22 +79,37 @@ final class LastCommitWait {
         return updatedFailure;
     }
 
-    private Optional<LastWrites> readLastWrites(InstanceKey primary, boolean isFinal) {
-        ServerGateway server = context.connections().to(primary);
-        return tasks.await(tasks.fork(() -> readLastWrites(server, isFinal)), QUERY_TIMEOUT)
+    private Optional<LastWrites> readLastWrites(Member primary, boolean hasStoppedWrites) {
+        ServerGateway server = context.connections().to(primary.key());
+        return tasks.await(tasks.fork(() -> readLastWrites(server, primary, hasStoppedWrites)), QUERY_TIMEOUT)
                 .orElseGet(() -> {
                     server.close();
                     return Optional.empty();
                 });
     }
 
-    private Optional<LastWrites> readLastWrites(ServerGateway primary, boolean isFinal) {
+    private Optional<LastWrites> readLastWrites(ServerGateway server, Member primary, boolean hasStoppedWrites) {
         try {
-            return Optional.of(
-                    new LastWrites(primary.readStatus().executed(), primary.readBinlogEnd(), tasks.instant(), isFinal));
+            return Optional.of(new LastWrites(
+                    server.readStatus().executed(),
+                    server.readBinlogEnd(),
+                    tasks.instant(),
+                    /* isFinal= */ hasStoppedWrites && hasKeptEveryCommit(server, primary)));
         } catch (ServerException unreachable) {
             return Optional.empty();
         }
+    }
+
+    /** A restart during the failover can lose a commit that no reachable replica shows. */
+    private boolean hasKeptEveryCommit(ServerGateway server, Member primary) throws ServerException {
+        if (primary.instance().filter(probed -> SettingRule.syncsEveryCommit(probed.settings())).isPresent()) {
+            return true;
+        }
+        Instant since = primary.observation()
+                .lastSeen()
+                .filter(context.firstAttemptAt()::isAfter)
+                .orElseGet(context::firstAttemptAt);
+        return server.uptime().compareTo(Duration.between(since, tasks.instant())) > 0;
     }
 
     /**
