@@ -293,9 +293,11 @@ class LayersTest {
                 ServerVerdict.detectFilter ServerVerdict.detectInProbe ServerVerdict.when SettingRule.wrongValue
                 StartReplica.unreachableSource StepProgress.result SurvivalForecast.remedyForLostReplicas
                 TakeoverCommand.planId Verdict.objection
-                """;
+ BlockPeriods.reason ClusterMap.clusterOf ClusterView.id ClusterView.recoveryRefusalReason FleetView.recordedClusterName
+ ManagedProxy.cluster PeerResults.identity PublicationRecorder.findRecoveryUid PublicationRecorder.successor
+ """;
         assertThat(classes.stream()
-                        .filter(type -> type.getName().matches("io\\.quorate\\.(model|control\\.act)\\..*"))
+                        .filter(type -> type.getName().matches("io\\.quorate\\.(model|control)\\..*"))
                         .flatMap(type -> type.getMethods().stream())
                         .filter(method ->
                                 method.getReturnType().getName().equals("java.util.Optional<java.lang.String>"))

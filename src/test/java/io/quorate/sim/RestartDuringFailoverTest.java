@@ -1,13 +1,13 @@
 package io.quorate.sim;
 
-import io.quorate.model.RecoveryCost;
-import io.quorate.model.RecoveryRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.RecordEntry.ReusedGtids;
+import io.quorate.model.RecoveryCost;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.UncomparedGtids;
 import io.quorate.sim.server.Flavor;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class RestartDuringFailoverTest {
             sim.server("db2").setConnectRetry(Duration.ofMillis(1));
             sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
             sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
-            
+
             script.start();
             script.commit("db1");
             var _ = sim.forceFailover("db1", Optional.of("db2"));

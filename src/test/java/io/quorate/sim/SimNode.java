@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 
 import io.quorate.app.control.ControlPlane;
@@ -108,7 +109,9 @@ public final class SimNode {
                 tasks,
                 tasks,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> this.peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)),
+                failure -> this.peers
+                        .map(votingPeers -> votingPeers.checkFailure(failure))
+                        .orElseGet(Verdict::allowed),
                 AuditTrail.of(
                         AuditSettingsMapper.settings(configuration),
                         log,

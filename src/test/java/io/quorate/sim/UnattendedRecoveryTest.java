@@ -536,7 +536,14 @@ class UnattendedRecoveryTest {
     void thePrimaryIsReopenedIfItsCandidateHoldsOnlyUnacknowledgedCommits(Flavor flavor) {
         Consumer<Simulation> settings =
                 sim -> sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
-        run(flavor, List.of("", "", ""), settings, script -> { Simulation sim = script.sim(); sim.faults() .beforeStatement( RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE), () -> sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES)); sim.faults().beginOutage("db1", Faults.Outage.ISOLATE); Write onPrimary = sim.network().addClient("first").write(sim.server("db1"));
+        run(flavor, List.of("", "", ""), settings, script -> {
+            Simulation sim = script.sim();
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE),
+                            () -> sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES));
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
+            Write onPrimary = sim.network().addClient("first").write(sim.server("db1"));
             sim.await("the promotion", sim.server("db2")::isWritable);
             Write onCandidate = sim.network().addClient("second").write(sim.server("db2"));
 
@@ -575,11 +582,14 @@ class UnattendedRecoveryTest {
 
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             sim.sleep(SEVERAL_PROBES);
- script.awaitCluster("db2", "db3"); assertThat(sim.server("db1").isReadOnly()).isTrue(); }); }
+            script.awaitCluster("db2", "db3");
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
 
- @ParameterizedTest
- @EnumSource(Flavor.class)
- void aCommitIsKeptThatARestartedReplicaAcknowledgesDuringTheCatchUp(Flavor flavor) {
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCommitIsKeptThatARestartedReplicaAcknowledgesDuringTheCatchUp(Flavor flavor) {
         Consumer<Simulation> settings =
                 sim -> sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
         run(flavor, List.of("", "", ""), settings, script -> {

@@ -371,7 +371,7 @@ public final class MonitoringComponents {
                 new ThreadTasks(executor("quorate.procedures"), clock),
                 executor("quorate.hook-io"),
                 new RecoveryActivity(metrics::recordPhase),
-                peerWiring.peers()::objectionToFailure,
+                peerWiring.peers()::checkFailure,
                 audit);
     }
 

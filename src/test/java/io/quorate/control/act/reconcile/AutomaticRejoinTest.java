@@ -1,5 +1,7 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withLostServers;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,7 +79,8 @@ class AutomaticRejoinTest {
                 new ThreadTasks(Runnable::run, () -> now),
                 Runnable::run,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> Optional.empty());
+                failure -> Verdict.allowed(),
+                Audit.NONE);
         return Reconcilers.of(services, key -> Optional.of(topology), request -> {
             if (request.isDryRun()) {
                 return CompletableFuture.completedFuture(dryRunResult.apply(request));

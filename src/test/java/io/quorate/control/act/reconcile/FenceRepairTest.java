@@ -1,5 +1,7 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -100,7 +102,8 @@ class FenceRepairTest {
                 new ThreadTasks(Runnable::run, () -> now),
                 Runnable::run,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> Optional.empty());
+                failure -> Verdict.allowed(),
+                Audit.NONE);
         return new Reconciler(
                 services,
                 new Reconciler.Settings(fenceEnforcementPeriod, /* isObserveOnly= */ false, Integer.MAX_VALUE),

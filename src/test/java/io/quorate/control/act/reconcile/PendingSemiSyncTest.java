@@ -1,5 +1,7 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,7 +68,8 @@ class PendingSemiSyncTest {
                         new ThreadTasks(Runnable::run, () -> NOW),
                         Runnable::run,
                         new RecoveryActivity((phase, duration) -> {}),
-                        failure -> Optional.empty()),
+                        failure -> Verdict.allowed(),
+                        Audit.NONE),
                 key -> Optional.of(topology));
         topology.members()
                 .forEach(member -> reconciler.observe(

@@ -1,5 +1,7 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withLostServers;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
@@ -395,7 +397,8 @@ class ReconcilerTest {
                 tasks,
                 Runnable::run,
                 activity,
-                failure -> Optional.empty());
+                failure -> Verdict.allowed(),
+                Audit.NONE);
     }
 
     private Reconciler newReconciler() {

@@ -1,5 +1,7 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.model.Topologies.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,7 +60,8 @@ class SemiSyncReplicaRepairTest {
                 new ThreadTasks(Runnable::run, () -> NOW),
                 Runnable::run,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> Optional.empty());
+                failure -> Verdict.allowed(),
+                Audit.NONE);
         Reconciler reconciler = Reconcilers.of(services, key -> Optional.of(topology));
         topology.members().forEach(member -> reconciler.observe(member.observation()));
         return servers.server("db2").calls().stream()

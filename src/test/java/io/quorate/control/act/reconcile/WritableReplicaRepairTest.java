@@ -1,5 +1,7 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withWritableReplicaRecovery;
 import static io.quorate.model.Topologies.NOW;
@@ -48,7 +50,8 @@ class WritableReplicaRepairTest {
                 new ThreadTasks(Runnable::run, () -> NOW),
                 Runnable::run,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> Optional.empty());
+                failure -> Verdict.allowed(),
+                Audit.NONE);
         List<OperationRequest> requests = new ArrayList<>();
         Reconciler reconciler = Reconcilers.recordingRequests(services, key -> Optional.of(topology), requests);
         topology.members().forEach(member -> reconciler.observe(member.observation()));

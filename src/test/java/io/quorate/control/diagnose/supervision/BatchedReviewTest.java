@@ -1,5 +1,7 @@
 package io.quorate.control.diagnose.supervision;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
@@ -155,7 +157,8 @@ class BatchedReviewTest {
                             new ThreadTasks(task -> {}, () -> now),
                             task -> {},
                             new RecoveryActivity((phase, duration) -> {}),
-                            failure -> Optional.empty()),
+                            failure -> Verdict.allowed(),
+                            Audit.NONE),
                     new RecordingProbers(),
                     Agreement.NONE);
             supervisor = Supervisor.start(topology.name(), services, mailbox, () -> {});

@@ -1,5 +1,7 @@
 package io.quorate.control.diagnose.supervision;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
@@ -172,7 +174,8 @@ class LargeOutageReviewTest {
                         new ThreadTasks(backgroundTasks::add, () -> now),
                         task -> {},
                         new RecoveryActivity((phase, duration) -> {}),
-                        failure -> Optional.empty()),
+                        failure -> Verdict.allowed(),
+                        Audit.NONE),
                 probers,
                 new RecordingAgreement());
         created.readModel().subscribe(event -> {

@@ -1,5 +1,7 @@
 package io.quorate.control.diagnose.supervision;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
@@ -173,7 +175,8 @@ class SupervisorTest {
                 new ThreadTasks(EXECUTOR, clock),
                 EXECUTOR,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> Optional.empty());
+                failure -> Verdict.allowed(),
+                Audit.NONE);
         return SupervisionFixtures.of(services, probers, agreement);
     }
 

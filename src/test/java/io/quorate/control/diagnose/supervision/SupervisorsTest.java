@@ -1,5 +1,7 @@
 package io.quorate.control.diagnose.supervision;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -71,7 +73,8 @@ class SupervisorsTest {
                             new ThreadTasks(Runnable::run, InstantSource.fixed(Topologies.NOW)),
                             Runnable::run,
                             new RecoveryActivity((phase, duration) -> {}),
-                            failure -> Optional.empty()),
+                            failure -> Verdict.allowed(),
+                            Audit.NONE),
                     probers,
                     Agreement.NONE),
             ActorMailbox.start(KIT::spawn),

@@ -43,10 +43,6 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
         public static final Result NONE =
                 new Result(new PlanReport(List.of(), Map.of()), Map.of(), Map.of(), Verdict.allowed());
 
-        public Verdict interruption() {
-            return mayContinue;
-        }
-
         public boolean isComplete() {
             return waiting.isEmpty() && givenUp.isEmpty();
         }

@@ -1,5 +1,7 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.model.Verdict;
 import io.quorate.adapters.hooks.HookEvent;
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.hooks.HookValues;
@@ -14,7 +16,6 @@ import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.diagnose.policy.Policies;
 import io.quorate.model.FailureSummary;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,8 +27,7 @@ import java.util.function.Function;
  * @param policies the policy of each cluster; a recovery keeps the policy that applied at its start
  * @param keyValuePrefix {@code KVClusterMasterPrefix}, under which a new primary is published
  * @param hookExecutor a bounded pool for hooks that no running recovery waits for
- * @param votesAgainstFailure returns a description of the Quorate nodes' votes if the votes show that the failed
- *     server is reachable after all; returns empty otherwise
+ * @param votes whether the votes of the Quorate nodes still confirm the failure
  * @param audit records background repairs; a recovery has its own record
  */
 public record RecoveryServices(
@@ -40,38 +40,16 @@ public record RecoveryServices(
         Tasks tasks,
         Executor hookExecutor,
         RecoveryActivity activity,
-        Function<FailureSummary, Optional<String>> votesAgainstFailure,
+        Function<FailureSummary, Verdict> votes,
         Audit audit) {
-
-    /** Creates services that write no audit records. */
-    public RecoveryServices(
-            String node,
-            ReplicatedLog log,
-            ServerGateways gateways,
-            Hooks hooks,
-            Policies policies,
-            String keyValuePrefix,
-            Tasks tasks,
-            Executor hookExecutor,
-            RecoveryActivity activity,
-            Function<FailureSummary, Optional<String>> votesAgainstFailure) {
-        this(
-                node,
-                log,
-                gateways,
-                hooks,
-                policies,
-                keyValuePrefix,
-                tasks,
-                hookExecutor,
-                activity,
-                votesAgainstFailure,
-                Audit.NONE);
-    }
 
     /** Connections for changes under a new {@link WriteClaim}. The caller closes them. */
     public ServerWriters writers(WriteClaim.Kind kind, String holder, StepGuard lease, StepGuard precedence) {
         return new ServerWriters(gateways, tasks, new WriteClaim(kind, holder, lease, precedence));
+    }
+
+    public ReplicatedState state() {
+        return log.state();
     }
 
     public InstantSource clock() {

@@ -1,5 +1,6 @@
 package io.quorate.control.diagnose.supervision.peers;
 
+import io.quorate.model.Verdict;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.peer.PeerChannel;
@@ -13,7 +14,6 @@ import io.quorate.model.claims.ClaimPriority;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.PeerNode;
 import io.quorate.model.nodes.ProbePlan;
-import io.quorate.model.nodes.Tally;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -156,15 +156,18 @@ public final class Peers {
         return probes;
     }
 
-    /**
-     * A description of the votes that refute the failure, that is, that report the server as reachable. Empty if the
-     * failure is not refuted, or if its recovery needs no vote.
-     */
-    public Optional<String> objectionToFailure(FailureSummary failure) {
+    /** Whether the nodes' vote confirms the failure now. Also allowed if its recovery needs no vote. */
+    public Verdict checkFailure(FailureSummary failure) {
+        if (!voting.codesRequiringVote().contains(failure.analysis())) {
+            return Verdict.allowed();
+        }
         return voting.tally(failure.key())
-                .filter(tally -> voting.codesRequiringVote().contains(failure.analysis())
-                        && tally.verdict() == Tally.Verdict.REFUTED)
-                .map(Tally::describe);
+                .map(tally -> switch (tally.verdict()) {
+                    case CONFIRMED -> Verdict.allowed();
+                    case REFUTED -> Verdict.refused(tally.describe());
+                    case OPEN -> Verdict.unknown(tally.describe());
+                })
+                .orElseGet(() -> Verdict.unknown("no vote on " + failure.key() + " is open"));
     }
 
     public synchronized void tick() {

@@ -1,5 +1,7 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.control.diagnose.policy.ClusterPolicyFixtures.withRecovery;
@@ -62,7 +64,7 @@ public final class Incident {
     public String clusterDomain = "";
     String alias = "orders";
     /** The reason why other nodes dispute the failure; empty if they do not. */
-    volatile Optional<String> disputeReason = Optional.empty();
+    volatile Verdict votes = Verdict.allowed();
 
     private final RecoveryActivity activity = new RecoveryActivity((phase, duration) -> {});
     private final ExecutorService executor;
@@ -173,7 +175,8 @@ public final class Incident {
                 new ThreadTasks(executor, InstantSource.system()),
                 executor,
                 activity,
-                failure -> disputeReason);
+                failure -> votes,
+                Audit.NONE);
     }
 
     /** Hooks that belong to one named hook set. Running them without selecting that set fails the test. */

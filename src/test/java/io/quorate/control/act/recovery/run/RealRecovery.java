@@ -1,5 +1,7 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static io.quorate.adapters.mysql.MySqlSettingsFixtures.withNameResolution;
 import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
@@ -116,7 +118,8 @@ final class RealRecovery implements AutoCloseable {
                 new ThreadTasks(executor, InstantSource.system()),
                 executor,
                 new RecoveryActivity((phase, duration) -> {}),
-                anyFailure -> Optional.empty());
+                anyFailure -> Verdict.allowed(),
+                Audit.NONE);
         RecoveryRequest request =
                 RecoveryRequest.automatic(Incident.UID, failure, Optional.of(RecoveryKind.PRIMARY), topology);
         try {

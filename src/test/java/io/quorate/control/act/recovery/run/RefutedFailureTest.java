@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
@@ -28,7 +29,7 @@ class RefutedFailureTest {
     @EnumSource(names = {"PRE_FAILOVER", "FENCING"})
     void noReplicaIsPromotedIfOtherNodesRefuteTheFailureDuringAHook(HookPoint hookPoint) {
         incident.hookPointActions.put(
-                hookPoint, () -> incident.disputeReason = Optional.of("other nodes reach the primary"));
+                hookPoint, () -> incident.votes = Verdict.refused("other nodes reach the primary"));
         RecoveryRecord.Result result = Incident.result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(error -> error.contains("other nodes reach the primary"));
@@ -36,7 +37,7 @@ class RefutedFailureTest {
 
     @Test
     void aManualRecoveryProceedsEvenIfOtherNodesRefuteTheFailure() {
-        incident.disputeReason = Optional.of("other nodes reach the primary");
+        incident.votes = Verdict.refused("other nodes reach the primary");
         assertThat(Incident.result(incident.recover(incident.forcedRequest(Optional.empty())))
                         .successor())
                 .isPresent();

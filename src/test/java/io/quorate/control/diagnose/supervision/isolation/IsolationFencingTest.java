@@ -1,5 +1,7 @@
 package io.quorate.control.diagnose.supervision.isolation;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
@@ -291,7 +293,8 @@ class IsolationFencingTest {
                 new ThreadTasks(Runnable::run, () -> now),
                 Runnable::run,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> Optional.empty());
+                failure -> Verdict.allowed(),
+                Audit.NONE);
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.quorate.control.act.recovery.plan.converge;
 
-import java.time.Instant;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
@@ -28,6 +27,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.intent.WritesIntent;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -213,7 +213,9 @@ public final class PrimaryWrites {
 
     /** A candidate that has all the old primary's acknowledged commits is promoted instead, as its failover had decided. */
     private boolean isOvertakenCandidate(Instance server, Instance oldPrimary) {
-        return intent.possibleWriters().contains(server.key()) && !hasAllOf(server, oldPrimary) && !lacksOnlyUnacknowledged(server, oldPrimary);
+        return intent.possibleWriters().contains(server.key())
+                && !hasAllOf(server, oldPrimary)
+                && !lacksOnlyUnacknowledged(server, oldPrimary);
     }
 
     /** A takeover's target can take writes while the old primary's replicas still acknowledge. */
@@ -224,7 +226,9 @@ public final class PrimaryWrites {
                 .filter(intent.writes().since()::isAfter)
                 .findFirst()
                 .orElse(intent.writes().since());
-        return !intent.mayWriteWithSource() && (other.version().isMariaDb() || other.gtid().supportsOracleGtid()) && new UnacknowledgedCommits(planContext, since).isSafeToLeave(other, survivor);
+        return !intent.mayWriteWithSource()
+                && (other.version().isMariaDb() || other.gtid().supportsOracleGtid())
+                && new UnacknowledgedCommits(planContext, since).isSafeToLeave(other, survivor);
     }
 
     /** A takeover's target can take writes that look errant. */

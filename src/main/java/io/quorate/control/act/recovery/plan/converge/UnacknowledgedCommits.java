@@ -1,20 +1,20 @@
 package io.quorate.control.act.recovery.plan.converge;
 
-import java.util.Set;
-import java.util.TreeSet;
+import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import java.time.Instant;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
-import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
-import io.quorate.model.health.SemiSyncVerdict;
-import java.util.stream.Stream;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.health.SemiSyncVerdict;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
+
 /**
  * Proves that a read-only server's last commits have reached no client. Both the old primary and the candidate of a lossless failover
  * can hold such commits, because their fences release what semi-sync has kept waiting.
@@ -26,7 +26,8 @@ record UnacknowledgedCommits(PlanContext planContext, Instant since) {
     /** Whether the survivor has every commit that the server has acknowledged. */
     boolean isSafeToLeave(Instance server, Instance survivor) {
         Member member = planContext.member(server.key()).orElseThrow();
-        Acknowledgers record = Acknowledgers.of(member).filter(Acknowledgers::isGuaranteed).orElse(null);
+        Acknowledgers record =
+                Acknowledgers.of(member).filter(Acknowledgers::isGuaranteed).orElse(null);
         GtidSet kept = survivor.gtid().executed().orElse(null);
         GtidSet executed = server.gtid().executed().orElse(null);
         if (record == null || kept == null || executed == null) {
@@ -35,8 +36,10 @@ record UnacknowledgedCommits(PlanContext planContext, Instant since) {
         Set<InstanceKey> replicas = new TreeSet<>(record.servers());
         planContext.replicasOf(server.key()).forEach(replica -> replicas.add(replica.key()));
         GtidSet missing = UnreplicatedTransactions.of(executed, kept);
-        return UnreplicatedTransactions.writtenBy(missing, server.serverUuid(), server.serverId()).equals(missing)
-                && hasWaitedForEachCommit(member, replicas.size()) && replicas.stream().allMatch(key -> hasReceivedOnly(kept, key, server, survivor));
+        return UnreplicatedTransactions.writtenBy(missing, server.serverUuid(), server.serverId())
+                        .equals(missing)
+                && hasWaitedForEachCommit(member, replicas.size())
+                && replicas.stream().allMatch(key -> hasReceivedOnly(kept, key, server, survivor));
     }
 
     /** A restart discards the settings, and a further semi-sync client would be a server that Quorate cannot read. */
@@ -50,7 +53,9 @@ record UnacknowledgedCommits(PlanContext planContext, Instant since) {
     /** A restart, or a move to a third server, can discard what a replica has acknowledged. */
     private boolean hasReceivedOnly(GtidSet kept, InstanceKey key, Instance server, Instance survivor) {
         Instance replica = planContext.requireReachable(key).value().orElse(null);
-        if (replica == null || Restarts.mayHaveStartedAfter(planContext.member(key).orElseThrow().observation(), since)) {
+        if (replica == null
+                || Restarts.mayHaveStartedAfter(
+                        planContext.member(key).orElseThrow().observation(), since)) {
             return false;
         }
         if (key.equals(survivor.key())) {
@@ -58,10 +63,12 @@ record UnacknowledgedCommits(PlanContext planContext, Instant since) {
         }
         return replica.channel()
                         .filter(channel -> channel.source().equals(survivor.key())
-                                || (channel.source().equals(server.key()) && !channel.ioThread().isRunning()))
+                                || (channel.source().equals(server.key())
+                                        && !channel.ioThread().isRunning()))
                         .isPresent()
                 && LostTransactions.receivedGtids(replica)
-                        .filter(received -> UnreplicatedTransactions.of(received, kept).isEmpty())
+                        .filter(received ->
+                                UnreplicatedTransactions.of(received, kept).isEmpty())
                         .isPresent();
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.control.act.recovery.plan.failover;
 
-import io.quorate.model.gtid.GtidSet;
 import io.quorate.base.text.Plurals;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -18,6 +17,7 @@ import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Verdict;
 import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Instant;

@@ -49,7 +49,7 @@ public record PrimaryFailure(
         RecentTakeovers takeovers,
         Optional<GtidSet> required,
         Set<InstanceKey> silencedReplicas,
- Map<InstanceKey, GtidSet> resetCandidates) {
+        Map<InstanceKey, GtidSet> resetCandidates) {
     public PrimaryFailure {
         silencedReplicas = Set.copyOf(silencedReplicas);
         reprobedPositions = Map.copyOf(reprobedPositions);
@@ -72,7 +72,8 @@ public record PrimaryFailure(
                 Optional.empty(),
                 RecentTakeovers.NONE,
                 Optional.empty(),
-                Set.of(), Map.of());
+                Set.of(),
+                Map.of());
     }
 
     public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
@@ -86,7 +87,8 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                silencedReplicas, resetCandidates);
+                silencedReplicas,
+                resetCandidates);
     }
 
     /** @param recoveries the whole recovery history */
@@ -102,7 +104,8 @@ public record PrimaryFailure(
                 finalWrites,
                 RecentTakeovers.of(topology, failedMember(), recoveries, statuses),
                 required,
-                silencedReplicas, resetCandidates);
+                silencedReplicas,
+                resetCandidates);
     }
 
     public PrimaryFailure withSilenced(InstanceKey replica) {
@@ -118,7 +121,8 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                replicas, resetCandidates);
+                replicas,
+                resetCandidates);
     }
 
     /**
@@ -144,7 +148,18 @@ public record PrimaryFailure(
     }
 
     public PrimaryFailure withResetCandidate(InstanceKey candidate, GtidSet received) {
-        return new PrimaryFailure(topology, failed, designatedSuccessor, reprobedPositions, stoppedByRecovery, otherCoPrimary, finalWrites, takeovers, required, silencedReplicas, Map.of(candidate, received));
+        return new PrimaryFailure(
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites,
+                takeovers,
+                required,
+                silencedReplicas,
+                Map.of(candidate, received));
     }
 
     public PrimaryFailure withTopology(Topology newTopology) {
@@ -158,7 +173,8 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                silencedReplicas, resetCandidates);
+                silencedReplicas,
+                resetCandidates);
     }
 
     public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
@@ -172,7 +188,8 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                silencedReplicas, resetCandidates);
+                silencedReplicas,
+                resetCandidates);
     }
 
     /**
@@ -198,7 +215,8 @@ public record PrimaryFailure(
                 Optional.of(lastWrites),
                 takeovers,
                 required,
-                silencedReplicas, resetCandidates);
+                silencedReplicas,
+                resetCandidates);
     }
 
     /** Adds what the cluster's intent requires. The planner judges the transactions of the last probe by other rules. */
@@ -215,7 +233,8 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 unprobed,
-                silencedReplicas, resetCandidates);
+                silencedReplicas,
+                resetCandidates);
     }
 
     /**
@@ -248,7 +267,8 @@ public record PrimaryFailure(
                 finalWrites,
                 takeovers,
                 required,
-                silencedReplicas, resetCandidates);
+                silencedReplicas,
+                resetCandidates);
     }
 
     /** The other co-primary, if it is writable and a different server is to be promoted. */

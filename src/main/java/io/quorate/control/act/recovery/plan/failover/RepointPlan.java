@@ -75,13 +75,6 @@ final class RepointPlan {
         return lostReplicas;
     }
 
-    /** Whether the replica is listed as lost, and has received transactions that the new primary lacks. */
-    boolean isAhead(Candidate replica) {
-        return lostReplicas.containsKey(replica.key())
-                && replica.isProgressFreeOfErrantGtids()
-                && checkNotAhead(replica).isRefused();
-    }
-
     private void classifyReplica(Candidate replica) {
         List<String> reasons = policy.compatibility().incompatibilities(replica.instance(), newPrimary.instance());
         if (!reasons.isEmpty()) {

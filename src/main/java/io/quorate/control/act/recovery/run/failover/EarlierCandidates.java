@@ -169,8 +169,10 @@ final class EarlierCandidates {
         Observation lost = IndirectReplicas.asLost(
                 probed.member(key).orElseThrow().observation().withInstance(asReplica),
                 context.tasks().instant());
-        PrimaryFailure failure = state.failure.withTopology(IndirectReplicas.replacing(probed, List.of(lost)))
-   .withResetCandidate(key, context.clusterRecord().required().orElseThrow().set());
+        PrimaryFailure failure = state.failure
+                .withTopology(IndirectReplicas.replacing(probed, List.of(lost)))
+                .withResetCandidate(
+                        key, context.clusterRecord().required().orElseThrow().set());
         return planner.preview(failure) instanceof RecoveryPlan plan && !plan.leavesTransactionsBehind()
                 ? Optional.of(failure)
                 : Optional.empty();
@@ -366,7 +368,7 @@ final class EarlierCandidates {
                         context.guard(),
                         key -> key.equals(state.failure.failed()) || state.lostCandidates.contains(key))
                 .runTowards(frozen, servers);
-        FailoverAborted.throwIfInterrupted(result.interruption());
+        FailoverAborted.throwIfInterrupted(result.mayContinue());
         state.failure = state.failure.withTopology(context.probes()
                 .refreshWith(
                         state.failure.topology(),

@@ -121,9 +121,10 @@ final class FailedPrimary {
      * replied to this node's ping. A wiped or restored server at the same address does not count.
      */
     Verdict checkStillDown() {
-        Optional<String> votes = context.services().votesAgainstFailure().apply(request.failure());
-        if (votes.isPresent() && !ignoresVotes()) {
-            return refuseIfSameServer(votes.get());
+        // The vote that has admitted this failover stands until another one refutes it, so one that has lapsed is no
+        // objection.
+        if (!ignoresVotes() && context.services().votes().apply(request.failure()) instanceof Verdict.Refused votes) {
+            return refuseIfSameServer(votes.reason());
         }
         return isReachable() ? refuseIfSameServer(key + " is reachable again") : Verdict.allowed();
     }

@@ -1,8 +1,5 @@
 package io.quorate.control.act.recovery.run.failover;
 
-import java.time.Instant;
-import io.quorate.model.Member;
-import io.quorate.model.SettingRule;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -13,8 +10,11 @@ import io.quorate.control.act.recovery.plan.failover.LastWrites;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.SettingRule;
 import io.quorate.model.ThreadState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +65,8 @@ final class LastCommitWait {
         if (!hasStoppedWrites && !context.failedServerPing().isReachable()) {
             return failure;
         }
-        Optional<LastWrites> lastWrites = readLastWrites(failure.topology().member(failure.failed()).orElseThrow(), hasStoppedWrites);
+        Optional<LastWrites> lastWrites =
+                readLastWrites(failure.topology().member(failure.failed()).orElseThrow(), hasStoppedWrites);
         if (lastWrites.isEmpty()) {
             context.record(
                     "the last commit of " + failure.failed() + " is unknown; not waiting for replicas to receive it");
@@ -102,7 +103,9 @@ final class LastCommitWait {
 
     /** A restart during the failover can lose a commit that no reachable replica shows. */
     private boolean hasKeptEveryCommit(ServerGateway server, Member primary) throws ServerException {
-        if (primary.instance().filter(probed -> SettingRule.syncsEveryCommit(probed.settings())).isPresent()) {
+        if (primary.instance()
+                .filter(probed -> SettingRule.syncsEveryCommit(probed.settings()))
+                .isPresent()) {
             return true;
         }
         Instant since = primary.observation()

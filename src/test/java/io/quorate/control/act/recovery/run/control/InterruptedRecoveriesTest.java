@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.control;
 
+import io.quorate.consensus.audit.Audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
@@ -74,7 +75,8 @@ class InterruptedRecoveriesTest {
             new ThreadTasks(Runnable::run, () -> now),
             Runnable::run,
             new RecoveryActivity((phase, duration) -> {}),
-            failure -> Optional.empty());
+            failure -> Verdict.allowed(),
+            Audit.NONE);
     private final RecoveryRunner runner = Incident.runnerOf(services);
     private final InterruptedRecoveries interruptedRecoveries = new InterruptedRecoveries(
             services,

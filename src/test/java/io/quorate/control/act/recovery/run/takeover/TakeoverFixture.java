@@ -1,5 +1,7 @@
 package io.quorate.control.act.recovery.run.takeover;
 
+import io.quorate.consensus.audit.Audit;
+import io.quorate.model.Verdict;
 import io.quorate.adapters.hooks.HookContext;
 import io.quorate.adapters.hooks.HookRunner;
 import io.quorate.adapters.hooks.HookSettings;
@@ -141,7 +143,8 @@ final class TakeoverFixture {
                 tasks,
                 executor,
                 activity,
-                failure -> Optional.empty());
+                failure -> Verdict.allowed(),
+                Audit.NONE);
     }
 
     static RecoveryRecord.Result result(RecoveryOutcome outcome) {
