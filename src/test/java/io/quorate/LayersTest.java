@@ -18,7 +18,7 @@ import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.act.gate.WriteGate;
 import io.quorate.model.Annotations;
 import io.quorate.model.RecordEntry;
-import io.quorate.model.WriteOutage;
+import io.quorate.service.api.WriteOutage;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -211,8 +211,7 @@ class LayersTest {
         for (String layer : List.of("model", "control", "health")) {
             try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/quorate", layer))) {
                 files.filter(file -> file.toString().endsWith(".java"))
-                        .filter(file -> !file.getParent().endsWith("health/timeline")
-                                && !file.endsWith("model/WriteOutage.java"))
+                        .filter(file -> !file.getParent().endsWith("health/timeline"))
                         .forEach(sources::add);
             }
         }

@@ -45,12 +45,6 @@ public record AuditRecord(
         arguments = arguments.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(arguments));
     }
 
-    /** Creates a record without arguments. */
-    public AuditRecord(
-            long id, Instant at, String type, Optional<InstanceKey> key, String requestedBy, String message) {
-        this(id, at, type, key, requestedBy, message, Map.of());
-    }
-
     /** The end of the message of a request that used an API token. */
     public static String tokenNote(String tokenName) {
         return " (API token " + tokenName + ")";

@@ -45,7 +45,7 @@ public final class ClusterScope {
         for (Instance writer : writers) {
             GtidSource.parseUuid(writer.serverUuid()).ifPresent(uuids::add);
             serverIds.add(writer.serverId());
-            writer.gtid().executed().ifPresent(this::addOriginsOf);
+            writer.executedGtids().ifPresent(this::addOriginsOf);
         }
     }
 

@@ -52,7 +52,7 @@ public record Continuity(
                 .flatMap(server -> observation
                         .lastSeen()
                         .map(at -> new Position(
-                                server.gtid().executed(), server.binaryLog().coordinates(), at)));
+                                server.executedGtids(), server.binaryLog().coordinates(), at)));
     }
 
     private static Optional<Instant> sourceLostAt(Observation before, Instance server, Instant startedAt) {

@@ -29,6 +29,9 @@ public record FailureSummary(
         Trigger trigger,
         Optional<Options> options) {
 
+    /** A line of the evidence of a takeover. Stores hold it, so it must not change. */
+    public static final String PRIMARY_WAS_READ_ONLY = "the primary was read-only before the takeover";
+
     /** What has established the failure. The constant names are stored. */
     public enum Trigger {
         DIAGNOSIS,

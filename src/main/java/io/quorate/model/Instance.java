@@ -1,6 +1,7 @@
 package io.quorate.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +75,11 @@ public record Instance(
             }
         }
         return Optional.empty();
+    }
+
+    /** Empty without GTIDs. */
+    public Optional<GtidSet> executedGtids() {
+        return gtid.executed();
     }
 
     /** Whether the server has a source, even if it is detached or replication is stopped. */

@@ -197,8 +197,7 @@ public record LastKnownServer(
 
     public static LastKnownServer of(
             Instance server, Instant seenAt, List<String> addresses, List<InstanceKey> aliases) {
-        String executedGtids = server.gtid()
-                .executed()
+        String executedGtids = server.executedGtids()
                 .filter(set -> server.upstream().isEmpty())
                 .map(GtidSet::toLine)
                 .filter(text -> text.length() <= MAX_GTID_SET_LENGTH)

@@ -118,7 +118,7 @@ public record LosslessEnd(
     /** Whether the current primary has every commit that a replica has acknowledged to the failed one. */
     public boolean hasNoLossOn(Instance primary) {
         return successorsGtids
-                .flatMap(required -> primary.gtid().executed().map(held -> UnreplicatedTransactions.of(required, held)))
+                .flatMap(required -> primary.executedGtids().map(held -> UnreplicatedTransactions.of(required, held)))
                 .filter(GtidSet::isEmpty)
                 .isPresent();
     }
@@ -171,7 +171,7 @@ public record LosslessEnd(
 
     private static boolean hasMoreThan(Observation returned, Optional<GtidSet> known) {
         return known.flatMap(gtids -> returned.instance()
-                        .flatMap(server -> server.gtid().executed())
+                        .flatMap(Instance::executedGtids)
                         .filter(executed -> !gtids.contains(executed)))
                 .isPresent();
     }

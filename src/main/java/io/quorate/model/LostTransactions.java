@@ -122,8 +122,7 @@ public final class LostTransactions {
     /** The GTIDs that a replica has executed or holds in its relay logs; empty without GTIDs. */
     public static Optional<GtidSet> receivedGtids(Instance replica) {
         Optional<GtidSet> retrieved = replica.channel().flatMap(ReplicationChannel::retrievedGtids);
-        return replica.gtid()
-                .executed()
+        return replica.executedGtids()
                 .map(executed -> retrieved
                         .filter(set -> set.getClass() == executed.getClass())
                         .map(executed::union)
@@ -152,8 +151,7 @@ public final class LostTransactions {
                         && server.isReadOnly()
                         && !server.isReplica()
                         && server.semiSync().waitingCommits() == 0)
-                .filter(server -> server.gtid()
-                        .executed()
+                .filter(server -> server.executedGtids()
                         .filter(executed -> missingAtStart(server, executed).isEmpty())
                         .isPresent())
                 .flatMap(server -> replica.instance()
@@ -188,7 +186,7 @@ public final class LostTransactions {
         return !candidate.isReplica()
                 && Restarts.mayHaveStartedAfter(primary, failoverStart)
                 && primary.instance()
-                        .flatMap(server -> candidate.gtid().executed().flatMap(held -> missingAtStart(server, held)))
+                        .flatMap(server -> candidate.executedGtids().flatMap(held -> missingAtStart(server, held)))
                         .isPresent();
     }
 
@@ -222,8 +220,7 @@ public final class LostTransactions {
     }
 
     private static Optional<GtidSet> reusedGtids(BinlogStart start, Instance primary, GtidSet lost) {
-        return primary.gtid()
-                .executed()
+        return primary.executedGtids()
                 .flatMap(executed -> missingFrom(start.previousGtids(), primary, executed))
                 .map(writtenSinceStart -> writtenSinceStart.<GtidSet>fold(
                         oracle -> oracle.subtract(oracle.subtract(lost)),
@@ -252,8 +249,7 @@ public final class LostTransactions {
                         .flatMap(checkedAt -> failedAt.map(latestStartTime(server, checkedAt)::isAfter))
                         .orElse(false))
                 .flatMap(server -> successor
-                        .gtid()
-                        .executed()
+                        .executedGtids()
                         .flatMap(successorExecuted -> missingAtStart(server, successorExecuted)
                                 .flatMap(lost -> reusedGtids(server, lost))
                                 .or(() -> reusedInRestartedDomains(server, successorExecuted))));
@@ -317,13 +313,11 @@ public final class LostTransactions {
      * them is new as well. A MariaDB position does not show where the reuse began.
      */
     private static GtidSet withLaterReuse(GtidSet tagged, Member formerPrimary, Instance successor) {
-        GtidSet executed = formerPrimary
-                .instance()
-                .flatMap(server -> server.gtid().executed())
-                .orElse(null);
+        GtidSet executed =
+                formerPrimary.instance().flatMap(Instance::executedGtids).orElse(null);
         if (tagged instanceof OracleGtidSet first
                 && executed instanceof OracleGtidSet own
-                && successor.gtid().executed().orElse(null) instanceof OracleGtidSet ofSuccessor) {
+                && successor.executedGtids().orElse(null) instanceof OracleGtidSet ofSuccessor) {
             return first.union(own.startingAt(first).intersect(ofSuccessor));
         }
         return tagged;

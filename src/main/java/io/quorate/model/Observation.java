@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * This node's knowledge of one server: the last successful probe and the outcome of later attempts.
@@ -75,20 +76,10 @@ public record Observation(
 
     /** The same result, attributed to another node. */
     public Observation observedBy(String node) {
-        return new Observation(
-                key,
-                instance,
-                lastAttempted,
-                lastChecked,
-                lastSeen,
-                partialSuccess,
-                failure,
-                failingSince,
-                failedAttempts,
-                latency,
-                Optional.of(node),
-                multiSource,
-                Continuity.NONE);
+        return edited(draft -> {
+            draft.observer = Optional.of(node);
+            draft.continuity = Continuity.NONE;
+        });
     }
 
     /** Returns the observation of a server that is known only by name and was never probed. */
@@ -144,20 +135,7 @@ public record Observation(
     }
 
     public Observation withInstance(Instance newInstance) {
-        return new Observation(
-                key,
-                Optional.of(newInstance),
-                lastAttempted,
-                lastChecked,
-                lastSeen,
-                partialSuccess,
-                failure,
-                failingSince,
-                failedAttempts,
-                latency,
-                observer,
-                multiSource,
-                continuity);
+        return edited(draft -> draft.instance = Optional.of(newInstance));
     }
 
     /**
@@ -165,20 +143,10 @@ public record Observation(
      * probe remains available as {@code fullInstance()}.
      */
     public Observation withClusterView(Instance view, boolean isHomeCluster) {
-        return new Observation(
-                key,
-                Optional.of(view),
-                lastAttempted,
-                lastChecked,
-                lastSeen,
-                partialSuccess,
-                failure,
-                failingSince,
-                failedAttempts,
-                latency,
-                observer,
-                fullInstance().map(fullInstance -> new MultiSource(fullInstance, isHomeCluster)),
-                continuity);
+        return edited(draft -> {
+            draft.instance = Optional.of(view);
+            draft.multiSource = fullInstance().map(fullInstance -> new MultiSource(fullInstance, isHomeCluster));
+        });
     }
 
     /** The last successful probe with all channels and all GTIDs. */
@@ -208,38 +176,12 @@ public record Observation(
     }
 
     public Observation withKey(InstanceKey newKey) {
-        return new Observation(
-                newKey,
-                instance,
-                lastAttempted,
-                lastChecked,
-                lastSeen,
-                partialSuccess,
-                failure,
-                failingSince,
-                failedAttempts,
-                latency,
-                observer,
-                multiSource,
-                continuity);
+        return edited(draft -> draft.key = newKey);
     }
 
     /** Records the start of a probe. */
     public Observation withProbeStarted(Instant startedAt) {
-        return new Observation(
-                key,
-                instance,
-                Optional.of(startedAt),
-                lastChecked,
-                lastSeen,
-                partialSuccess,
-                failure,
-                failingSince,
-                failedAttempts,
-                latency,
-                observer,
-                multiSource,
-                continuity);
+        return edited(draft -> draft.lastAttempted = Optional.of(startedAt));
     }
 
     /** Whether a probe has started since the latest one ended. */
@@ -267,5 +209,40 @@ public record Observation(
     /** {@link Instance#upstream()} of the last successful probe. */
     public Optional<InstanceKey> upstream() {
         return instance.isPresent() ? instance.get().upstream() : Optional.empty();
+    }
+
+    private Observation edited(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
+        return new Observation(
+                draft.key,
+                draft.instance,
+                draft.lastAttempted,
+                draft.lastChecked,
+                draft.lastSeen,
+                draft.partialSuccess,
+                draft.failure,
+                draft.failingSince,
+                draft.failedAttempts,
+                draft.latency,
+                draft.observer,
+                draft.multiSource,
+                draft.continuity);
+    }
+
+    private final class Draft {
+        InstanceKey key = Observation.this.key;
+        Optional<Instance> instance = Observation.this.instance;
+        Optional<Instant> lastAttempted = Observation.this.lastAttempted;
+        Optional<Instant> lastChecked = Observation.this.lastChecked;
+        Optional<Instant> lastSeen = Observation.this.lastSeen;
+        boolean partialSuccess = Observation.this.partialSuccess;
+        Optional<ProbeFailure> failure = Observation.this.failure;
+        Optional<Instant> failingSince = Observation.this.failingSince;
+        int failedAttempts = Observation.this.failedAttempts;
+        Duration latency = Observation.this.latency;
+        Optional<String> observer = Observation.this.observer;
+        Optional<MultiSource> multiSource = Observation.this.multiSource;
+        Continuity continuity = Observation.this.continuity;
     }
 }

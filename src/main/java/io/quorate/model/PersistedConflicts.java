@@ -39,14 +39,6 @@ public final class PersistedConflicts {
      * One sentence for each conflict, for a server that is or will become the primary.
      *
      * @param usesSemiSync whether its commits are meant to wait for acknowledgements
-     */
-    public static List<String> asPrimary(Instance server, boolean usesSemiSync) {
-        return asPrimary(server, usesSemiSync, false);
-    }
-
-    /**
-     * Like {@link #asPrimary(Instance, boolean)}.
-     *
      * @param willBeMadeWritable whether Quorate makes a read-only primary writable, so that starting read-only is
      *     intended
      */

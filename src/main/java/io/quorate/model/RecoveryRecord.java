@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -422,21 +423,11 @@ public record RecoveryRecord(
 
     public RecoveryRecord withResult(Result newResult, Instant at) {
         Instant end = activeUntil(newResult, at);
-        return new RecoveryRecord(
-                id,
-                uid,
-                kind,
-                failure,
-                node,
-                epoch,
-                detectionId,
-                startedAt,
-                end,
-                Optional.of(at),
-                Optional.of(newResult),
-                acknowledgement,
-                intent,
-                hasPendingHooks);
+        return edited(draft -> {
+            draft.activeUntil = end;
+            draft.ended = Optional.of(at);
+            draft.result = Optional.of(newResult);
+        });
     }
 
     /**
@@ -467,79 +458,26 @@ public record RecoveryRecord(
         Instant end = ended.filter(at -> Duration.between(at, activeUntil).compareTo(SHORT_BLOCK_PERIOD) > 0)
                 .map(at -> at.plus(SHORT_BLOCK_PERIOD))
                 .orElse(activeUntil);
-        return new RecoveryRecord(
-                id,
-                uid,
-                kind,
-                failure,
-                node,
-                epoch,
-                detectionId,
-                startedAt,
-                end,
-                ended,
-                result,
-                acknowledgement,
-                intent,
-                hasPendingHooks);
+        return edited(draft -> draft.activeUntil = end);
     }
 
     public RecoveryRecord acknowledged(Acknowledgement newAcknowledgement) {
-        return new RecoveryRecord(
-                id,
-                uid,
-                kind,
-                failure,
-                node,
-                epoch,
-                detectionId,
-                startedAt,
-                activeUntil,
-                ended,
-                result,
-                Optional.of(newAcknowledgement),
-                intent,
-                hasPendingHooks);
+        return edited(draft -> draft.acknowledgement = Optional.of(newAcknowledgement));
     }
 
     /** The block period does not begin again. An abandoned recovery keeps its acknowledgement, which marks it as such. */
     public RecoveryRecord unacknowledged() {
         return acknowledgement.isEmpty() || wasAbandoned()
                 ? this
-                : new RecoveryRecord(
-                        id,
-                        uid,
-                        kind,
-                        failure,
-                        node,
-                        epoch,
-                        detectionId,
-                        startedAt,
-                        ended.orElse(activeUntil),
-                        ended,
-                        result,
-                        Optional.empty(),
-                        intent,
-                        hasPendingHooks);
+                : edited(draft -> {
+                    draft.activeUntil = ended.orElse(activeUntil);
+                    draft.acknowledgement = Optional.empty();
+                });
     }
 
     /** Returns a copy with the given intent. */
     public RecoveryRecord withIntent(RecoveryIntent newIntent) {
-        return new RecoveryRecord(
-                id,
-                uid,
-                kind,
-                failure,
-                node,
-                epoch,
-                detectionId,
-                startedAt,
-                activeUntil,
-                ended,
-                result,
-                acknowledgement,
-                Optional.of(newIntent),
-                hasPendingHooks);
+        return edited(draft -> draft.intent = Optional.of(newIntent));
     }
 
     /** Returns a copy with a failed result. Has no effect without reasons, or while the recovery runs. */
@@ -549,38 +487,47 @@ public record RecoveryRecord(
 
     /** Leaves the block period as it is. Has no effect while the recovery runs. */
     public RecoveryRecord withCorrectedResult(UnaryOperator<Result> correction) {
-        return new RecoveryRecord(
-                id,
-                uid,
-                kind,
-                failure,
-                node,
-                epoch,
-                detectionId,
-                startedAt,
-                activeUntil,
-                ended,
-                result.map(correction),
-                acknowledgement,
-                intent,
-                hasPendingHooks);
+        return edited(draft -> draft.result = result.map(correction));
     }
 
     public RecoveryRecord withPendingHooks(boolean isPending) {
+        return edited(draft -> draft.hasPendingHooks = isPending);
+    }
+
+    private RecoveryRecord edited(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
         return new RecoveryRecord(
-                id,
-                uid,
-                kind,
-                failure,
-                node,
-                epoch,
-                detectionId,
-                startedAt,
-                activeUntil,
-                ended,
-                result,
-                acknowledgement,
-                intent,
-                isPending);
+                draft.id,
+                draft.uid,
+                draft.kind,
+                draft.failure,
+                draft.node,
+                draft.epoch,
+                draft.detectionId,
+                draft.startedAt,
+                draft.activeUntil,
+                draft.ended,
+                draft.result,
+                draft.acknowledgement,
+                draft.intent,
+                draft.hasPendingHooks);
+    }
+
+    private final class Draft {
+        long id = RecoveryRecord.this.id;
+        String uid = RecoveryRecord.this.uid;
+        RecoveryKind kind = RecoveryRecord.this.kind;
+        FailureSummary failure = RecoveryRecord.this.failure;
+        String node = RecoveryRecord.this.node;
+        long epoch = RecoveryRecord.this.epoch;
+        long detectionId = RecoveryRecord.this.detectionId;
+        Instant startedAt = RecoveryRecord.this.startedAt;
+        Instant activeUntil = RecoveryRecord.this.activeUntil;
+        Optional<Instant> ended = RecoveryRecord.this.ended;
+        Optional<Result> result = RecoveryRecord.this.result;
+        Optional<Acknowledgement> acknowledgement = RecoveryRecord.this.acknowledgement;
+        Optional<RecoveryIntent> intent = RecoveryRecord.this.intent;
+        boolean hasPendingHooks = RecoveryRecord.this.hasPendingHooks;
     }
 }

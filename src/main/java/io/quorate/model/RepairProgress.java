@@ -57,8 +57,7 @@ public record RepairProgress(
 
     /** A value that changes whenever the server applies a transaction. */
     public static String positionOf(Instance server) {
-        String position = server.gtid()
-                .executed()
+        String position = server.executedGtids()
                 .filter(executed -> !executed.isEmpty()
                         && server.channel().filter(ReplicationChannel::usesGtid).isPresent())
                 .map(Object::toString)

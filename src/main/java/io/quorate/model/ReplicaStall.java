@@ -61,7 +61,7 @@ public enum ReplicaStall {
                 : after.sqlThread().isRunning()
                         && !after.isSqlThreadUpToDate()
                         && after.executedCoordinates().equals(before.executedCoordinates())
-                        && later.gtid().executed().equals(earlier.gtid().executed());
+                        && later.executedGtids().equals(earlier.executedGtids());
     }
 
     /** Whether the replica's disk is the likely cause. */

@@ -77,8 +77,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
                             .isPresent();
         }
         return !missing.isEmpty()
-                && server.gtid()
-                        .executed()
+                && server.executedGtids()
                         .filter(executed -> executed.contains(missing))
                         .isPresent();
     }

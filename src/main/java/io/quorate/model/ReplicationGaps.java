@@ -71,7 +71,7 @@ public final class ReplicationGaps {
     /** The transactions of {@code other} that a MariaDB server lacks and would discard because of their server ID. */
     public static Optional<ReplicationGap> ofOwnServerId(Instance server, GtidSet other) {
         if (!(other instanceof MariaDbGtidSet otherSet)
-                || !(server.gtid().executed().orElse(null) instanceof MariaDbGtidSet executed)) {
+                || !(server.executedGtids().orElse(null) instanceof MariaDbGtidSet executed)) {
             return Optional.empty();
         }
         MariaDbGtidSet loggedGtids = binlogState(server).orElse(executed);
@@ -124,7 +124,7 @@ public final class ReplicationGaps {
 
     private static boolean lacks(Member server, GtidSet transactions) {
         return server.instance()
-                .flatMap(instance -> instance.gtid().executed())
+                .flatMap(Instance::executedGtids)
                 .filter(executed -> !executed.contains(transactions))
                 .isPresent();
     }
@@ -165,7 +165,7 @@ public final class ReplicationGaps {
         Optional<Instance> server = replica.instance().filter(i -> i.group().isEmpty());
         Optional<GtidSet> sourceExecuted = upstream.isEmpty()
                 ? Optional.empty()
-                : upstream.get(0).instance().flatMap(source -> source.gtid().executed());
+                : upstream.get(0).instance().flatMap(Instance::executedGtids);
         if (server.isEmpty() || sourceExecuted.isEmpty()) {
             return Optional.empty();
         }
@@ -185,7 +185,7 @@ public final class ReplicationGaps {
             Instance replica, OracleGtidSet sourceExecuted, List<Member> upstream) {
         ReplicationChannel channel = replica.channel().orElse(null);
         if (channel == null
-                || !(replica.gtid().executed().orElse(null) instanceof OracleGtidSet executed)
+                || !(replica.executedGtids().orElse(null) instanceof OracleGtidSet executed)
                 || !(channel.retrievedGtids().orElse(null) instanceof OracleGtidSet retrieved)
                 || !replica.gtid().mode().equals("ON")
                 || executed.contains(sourceExecuted)) {
@@ -272,7 +272,7 @@ public final class ReplicationGaps {
     private static Optional<ReplicationGap> skippedTransactions(
             Instance replica, GtidSet other, List<Member> upstream) {
         if (!(other instanceof MariaDbGtidSet otherSet)
-                || !(replica.gtid().executed().orElse(null) instanceof MariaDbGtidSet executed)
+                || !(replica.executedGtids().orElse(null) instanceof MariaDbGtidSet executed)
                 || !replica.binaryLog().canBeIntermediateSource()
                 || !replica.binaryLog().filter().isEmpty()
                 || replica.channel().filter(ReplicationChannel::isFiltered).isPresent()) {

@@ -14,7 +14,7 @@ public record ServerIdentity(String id, Optional<GtidSet> history) {
     public static ServerIdentity of(Instance server) {
         return new ServerIdentity(
                 id(server.serverUuid(), server.serverId()),
-                server.gtid().executed().filter(set -> !set.isEmpty()));
+                server.executedGtids().filter(set -> !set.isEmpty()));
     }
 
     public static String id(String serverUuid, long serverId) {
@@ -35,7 +35,7 @@ public record ServerIdentity(String id, Optional<GtidSet> history) {
     /** The part of the history that the server lacks; empty when it lacks nothing. */
     public Optional<GtidSet> missingFrom(Instance laterProbe) {
         return history.map(knownGtids ->
-                        laterProbe.gtid().executed().map(knownGtids::subtract).orElse(knownGtids))
+                        laterProbe.executedGtids().map(knownGtids::subtract).orElse(knownGtids))
                 .filter(missing -> !missing.isEmpty());
     }
 }

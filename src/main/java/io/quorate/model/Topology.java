@@ -221,6 +221,16 @@ public final class Topology {
         return index == null ? Optional.empty() : Optional.of(members.get(index));
     }
 
+    /** The server as it was last read, even if its latest probe has failed. */
+    public Optional<Instance> instance(InstanceKey key) {
+        return member(key).flatMap(Member::instance);
+    }
+
+    /** Empty unless the server's latest probe has succeeded. */
+    public Optional<Instance> reachableInstance(InstanceKey key) {
+        return member(key).filter(Member::isLastCheckValid).flatMap(Member::instance);
+    }
+
     /** The direct replicas, sorted by key. Group Replication secondaries count as replicas of their primary. */
     public List<Member> replicasOf(InstanceKey key) {
         Integer index = shape.indexByKey.get(key);

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,7 @@ class ApiV2TimeOrderTest {
         AnalysisChangelog changelog = AnalysisChangelog.EMPTY
                 .updatedWith(topology, List.of(), failedAt.minusSeconds(5))
                 .updatedWith(topology, diagnoses, failedAt);
-        node.readModel.publish(topology, diagnoses, changelog);
+        node.readModel.publish(topology, diagnoses, changelog, Map.of());
     }
 
     private List<String> instancesOnAllPages(String firstPage) {

@@ -1,6 +1,5 @@
 package io.quorate.sim;
 
-import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 
 import io.quorate.app.control.ControlPlane;
@@ -40,6 +39,7 @@ import io.quorate.health.readiness.LiveReadiness;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
+import io.quorate.model.Verdict;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.PeerNode;
 import io.quorate.service.Services;

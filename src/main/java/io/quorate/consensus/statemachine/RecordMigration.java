@@ -2,12 +2,12 @@ package io.quorate.consensus.statemachine;
 
 import io.quorate.consensus.statemachine.RecordChange.PutEntry;
 import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerRecord;
-import io.quorate.model.WriteOutage;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.ServerIntent.Role;
 import io.quorate.model.intent.ServerIntent.Threads;
@@ -55,7 +55,7 @@ public final class RecordMigration {
         if (state.format() >= Formats.V9
                 || !takeover.isPlanned()
                 || takeover.intent().isEmpty()
-                || takeover.failure().evidence().contains(WriteOutage.PRIMARY_WAS_READ_ONLY)
+                || takeover.failure().evidence().contains(FailureSummary.PRIMARY_WAS_READ_ONLY)
                 || state.recordOf(primary).has(WritesToRestore.class)) {
             return Optional.empty();
         }

@@ -118,6 +118,10 @@ public record ReplicatedState(
         return jobs.orElse(JobRegistry.EMPTY);
     }
 
+    public ServerStatuses serverStatuses() {
+        return recoveries.serverStatuses();
+    }
+
     public ClusterIntents clusterIntents() {
         return intents.orElse(ClusterIntents.EMPTY);
     }

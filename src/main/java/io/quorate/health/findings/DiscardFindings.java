@@ -3,6 +3,7 @@ package io.quorate.health.findings;
 import io.quorate.consensus.statemachine.Discards;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Discard;
+import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
@@ -61,7 +62,7 @@ final class DiscardFindings {
                 && facts.topology()
                         .primary()
                         .flatMap(Member::instance)
-                        .flatMap(primary -> primary.gtid().executed())
+                        .flatMap(Instance::executedGtids)
                         .filter(executed -> discard.commitsToRetire(executed) > Discard.MAX_GTIDS_TO_RETIRE)
                         .isPresent();
         return isTooLarge

@@ -128,7 +128,7 @@ final class LeftBehindRules {
         return facts.topology()
                 .primary()
                 .flatMap(Member::instance)
-                .flatMap(primary -> primary.gtid().executed())
+                .flatMap(Instance::executedGtids)
                 .filter(held -> CutBinaryLog.transactionsToFetch(member, held).isEmpty())
                 .flatMap(held -> member.instance().flatMap(server -> ReplicationGaps.ofOwnServerId(server, held)))
                 .map(

@@ -92,7 +92,7 @@ final class GapTags {
     private static boolean awaitsOwnTransactions(Member member, Topology topology) {
         return topology.sourceOf(member.key())
                 .flatMap(Member::instance)
-                .flatMap(source -> source.gtid().executed())
+                .flatMap(Instance::executedGtids)
                 .flatMap(held -> CutBinaryLog.transactionsToFetch(member, held))
                 .isPresent();
     }
@@ -146,7 +146,7 @@ final class GapTags {
                         && earlierProbe.uptime().compareTo(server.uptime()) <= 0)
                 .flatMap(earlierProbe -> topology.sourceOf(member.key())
                         .flatMap(Member::instance)
-                        .flatMap(source -> source.gtid().executed())
+                        .flatMap(Instance::executedGtids)
                         .flatMap(sourceGtids -> ReplicationGaps.ofOwnServerId(earlierProbe, sourceGtids)))
                 .filter(gap -> !gap.isFilledOn(server));
     }

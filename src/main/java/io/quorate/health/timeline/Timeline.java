@@ -3,7 +3,7 @@ package io.quorate.health.timeline;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.RecoveryStep;
 import io.quorate.model.TimelineEntry;
-import io.quorate.model.WriteOutage;
+import io.quorate.service.api.WriteOutage;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -41,8 +41,7 @@ public record CopySource(long serverId, String serverUuid, Instant startedAt) {
 
     /** Whether the server has transactions that this source wrote, as a successor of this source must. */
     public boolean hasReplicatedTo(Instance server) {
-        return server.gtid()
-                .executed()
+        return server.executedGtids()
                 .filter(executed -> !UnreplicatedTransactions.writtenBy(executed, serverUuid, serverId)
                         .isEmpty())
                 .isPresent();

@@ -16,7 +16,7 @@ public record ErasePermit(long serverId, String serverUuid, String gtids) {
         return new ErasePermit(
                 server.serverId(),
                 server.serverUuid(),
-                server.gtid().executed().map(GtidSet::toLine).orElse(""));
+                server.executedGtids().map(GtidSet::toLine).orElse(""));
     }
 
     public boolean isFor(Instance server) {

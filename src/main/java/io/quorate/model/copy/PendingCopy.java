@@ -164,8 +164,7 @@ public record PendingCopy(
                 .allMatch(permit -> (server.version().hasClonePlugin() && !isRewind())
                         ? permit.isFor(server)
                         : permit.serverId() == server.serverId()
-                                && server.gtid()
-                                        .executed()
+                                && server.executedGtids()
                                         .filter(this::hasDonorsTransactions)
                                         .isPresent());
     }

@@ -36,8 +36,7 @@ public final class CutBinaryLog {
                 || server.channels().stream().anyMatch(ReplicationChannel::isReplicating)) {
             return Optional.empty();
         }
-        return server.gtid()
-                .executed()
+        return server.executedGtids()
                 .filter(executed -> server.gtid()
                         .binlogStart()
                         .filter(start -> !start.previousGtids().contains(executed))

@@ -28,7 +28,7 @@ public record RequiredGtids(String gtids, String recoveryUid) {
     /** Empty if the server has them all. */
     public Optional<GtidSet> missingOn(Instance server) {
         GtidSet required = set();
-        return Optional.of(server.gtid().executed().map(required::subtract).orElse(required))
+        return Optional.of(server.executedGtids().map(required::subtract).orElse(required))
                 .filter(missing -> !missing.isEmpty());
     }
 }

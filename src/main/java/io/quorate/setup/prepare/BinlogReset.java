@@ -26,7 +26,7 @@ record BinlogReset(InstanceKey key, Fleet planned) {
     }
 
     private ErasureGate gate() {
-        GtidSet all = planned.server(key).probe().gtid().executed().orElseThrow();
+        GtidSet all = planned.server(key).probe().executedGtids().orElseThrow();
         // Every server has the effects of these transactions, so nothing needs an export.
         ForgetErrant reset = new ForgetErrant(key, /* isExportOptional= */ true);
         return new ErasureGate(new Erasure(reset, new BinlogStep.RemoveErrantGtids(key, all)), facts(planned));

@@ -153,8 +153,8 @@ record Fleet(List<Server> servers) {
         Instance probe = replica.probe();
         return sourceOf(replica)
                 .filter(source -> !isInRing(replica))
-                .flatMap(source -> source.probe().gtid().executed())
-                .flatMap(known -> probe.gtid().executed().map(executed -> UnreplicatedTransactions.of(executed, known)))
+                .flatMap(source -> source.probe().executedGtids())
+                .flatMap(known -> probe.executedGtids().map(executed -> UnreplicatedTransactions.of(executed, known)))
                 .map(unknown -> UnreplicatedTransactions.writtenBy(unknown, probe.serverUuid(), probe.serverId()));
     }
 

@@ -69,8 +69,8 @@ record IdentityCheck(Goal goal, Fleet fleet, PreparationPlan plan) {
     /** Equal MariaDB GTIDs prove nothing, because they consist of the server ID and a counter. */
     private boolean areRelated(Server server, Server other) {
         return withSources(server).stream().anyMatch(withSources(other)::contains)
-                || (server.probe().gtid().executed().orElse(null) instanceof OracleGtidSet executed
-                        && other.probe().gtid().executed().orElse(null) instanceof OracleGtidSet otherExecuted
+                || (server.probe().executedGtids().orElse(null) instanceof OracleGtidSet executed
+                        && other.probe().executedGtids().orElse(null) instanceof OracleGtidSet otherExecuted
                         && !executed.intersect(otherExecuted).isEmpty());
     }
 

@@ -195,7 +195,7 @@ final class ServerReader {
         try (ServerGateway gateway = sessions.newGateway(key)) {
             Instance probe = gateway.probe();
             if (!probe.impairments().queryErrors().isEmpty()
-                    || probe.gtid().executed().isEmpty()) {
+                    || probe.executedGtids().isEmpty()) {
                 throw SqlErrors.notSent("its GTIDs or its replication state cannot be read "
                         + probe.impairments().queryErrors().values()
                         + "; use an account that has ALL PRIVILEGES ON *.*");

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Assumptions;
@@ -49,7 +50,8 @@ class AuditTrailTest {
     @Test
     void storesRecordsInTheReplicatedLog() {
         trail(/* isReplicated= */ true).record("tag", DB1, "me", "tagged");
-        assertThat(log.state().audits().records()).containsExactly(new AuditRecord(1, NOW, "tag", DB1, "me", "tagged"));
+        assertThat(log.state().audits().records())
+                .containsExactly(new AuditRecord(1, NOW, "tag", DB1, "me", "tagged", Map.of()));
     }
 
     @Test

@@ -45,6 +45,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -149,7 +150,10 @@ public final class TestFleet {
                 probed.members().stream().map(Member::observation).toList(),
                 log.state().annotationsIn(probed.name()));
         readModel.publish(
-                topology, AnalyzerFixtures.analyze(topology, AnalysisSettings.DEFAULT, now), AnalysisChangelog.EMPTY);
+                topology,
+                AnalyzerFixtures.analyze(topology, AnalysisSettings.DEFAULT, now),
+                AnalysisChangelog.EMPTY,
+                Map.of());
     }
 
     /** Adds another cluster, whose primary {@code p<number>} is dead. */

@@ -10,6 +10,7 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.readiness.IsolationFencing;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
+import io.quorate.control.act.recovery.plan.readiness.RewindForecast;
 import io.quorate.control.act.recovery.plan.readiness.Warning;
 import io.quorate.control.diagnose.analysis.AnalysisSettings;
 import io.quorate.control.observe.readmodel.FakeLog;
@@ -115,7 +116,12 @@ class LiveReadinessTest {
         NodesReport nodes =
                 new NodesReport("n", Optional.of("n"), Set.of(), false, 3, entries, List.of(), 0, 0, false, Set.of());
         ReadinessEvaluator.Rules rules = new ReadinessEvaluator.Rules(
-                RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, Optional.empty(), false, fencing);
+                RecoveryPolicy.DEFAULT,
+                AnalysisSettings.DEFAULT,
+                Optional.empty(),
+                false,
+                fencing,
+                RewindForecast.Inputs.NONE);
 
         assertThat(summary(rules, nodes).warnings())
                 .filteredOn(warning -> warning.kind() == Warning.Kind.NO_ISOLATION_FENCE)

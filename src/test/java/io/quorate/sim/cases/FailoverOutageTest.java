@@ -3,7 +3,7 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.WriteOutage;
+import io.quorate.service.api.WriteOutage;
 import io.quorate.sim.Simulation;
 import java.time.Duration;
 import java.time.Instant;

@@ -81,7 +81,7 @@ public final class RecordingWriter implements ServerWriter {
         this.commands = new ReplicationCommands(
                 _ -> profile(/* hasSemiSync= */ true), "", _ -> ReplicationCommands.Protection.NONE);
         session.answer("@@global.super_read_only", Row.of("is_on", server.isSuperReadOnly() ? "1" : "0"));
-        this.executed = server.gtid().executed();
+        this.executed = server.executedGtids();
         this.channels = server.channels();
         this.applied = unknownCoordinates("the executed position of " + key);
     }

@@ -1,7 +1,7 @@
 package io.quorate.control.act.gate;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import java.util.Optional;
@@ -18,12 +18,7 @@ public record Readings(
         Topology topology, Function<InstanceKey, Optional<GtidSet>> executed, BooleanSupplier isPrimaryDown) {
 
     public static Readings ofProbes(Topology probed) {
-        return new Readings(
-                probed,
-                key -> probed.member(key)
-                        .flatMap(Member::instance)
-                        .flatMap(server -> server.gtid().executed()),
-                () -> false);
+        return new Readings(probed, key -> probed.instance(key).flatMap(Instance::executedGtids), () -> false);
     }
 
     /** For a rollback without new probes. A primary that is too busy for a status query must still get its writes back. */

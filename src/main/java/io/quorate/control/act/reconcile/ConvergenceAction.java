@@ -2,7 +2,6 @@ package io.quorate.control.act.reconcile;
 
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.IntentChange;
 import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -103,11 +102,8 @@ final class ConvergenceAction {
     /** Makes one attempt, and returns the minimum time until the next. */
     Duration attempt(ServerRepair.Converge repair, LeaderLease lease) {
         retryDelay = Duration.ZERO;
-        StepGuard guard = lease.and(() -> ConvergenceRule.mayChange(
-                repair,
-                state(),
-                services.activity().isMoving(key),
-                services.tasks().instant()));
+        StepGuard guard = lease.and(() ->
+                ConvergenceRule.mayChange(repair, state(), services.activity().isMoving(key), services.now()));
         if (!guard.allows()) {
             return retryDelay;
         }
@@ -186,9 +182,9 @@ final class ConvergenceAction {
             storedEntry()
                     .filter(stored -> stored.equals(repair.entry()) && stored.isStoppedReplica())
                     .ifPresent(stored ->
-                            commit(new IntentChange.DropServerIntent(key, stored, /* isRolledBack= */ false)));
+                            services.commit(new IntentChange.DropServerIntent(key, stored, /* isRolledBack= */ false)));
             if (storedEntry().isEmpty()) {
-                commit(new IntentChange.AddServerIntent(repair.intent().primary(), key, entry(repair)));
+                services.commit(new IntentChange.AddServerIntent(repair.intent().primary(), key, entry(repair)));
             }
         }
         try (ServerWriters writers = services.writers(WriteClaim.Kind.REPAIR, CLAIM_HOLDER, guard, guard)) {
@@ -226,8 +222,7 @@ final class ConvergenceAction {
     /** Records the result, and removes the entry with the status that announces it. */
     private void finish(ServerIntent entry, NextAction action) {
         String message = describe(entry, action);
-        Optional<ServerStatus> pending =
-                state().recoveries().serverStatuses().of(key).filter(ServerStatus::isRepointPending);
+        Optional<ServerStatus> pending = state().serverStatuses().of(key).filter(ServerStatus::isRepointPending);
         if (pending.isPresent()) {
             services.tasks()
                     .await(new StatusWriter(services.log(), services.tasks())
@@ -240,7 +235,7 @@ final class ConvergenceAction {
         } else if (action instanceof NeedsOperator
                 && entry.role() == Role.CANDIDATE
                 && entry.wantedSource().isPresent()
-                && !state().recoveries().serverStatuses().isFenced(key)) {
+                && !state().serverStatuses().isFenced(key)) {
             // Without a source and a status, the server would look like a cluster of its own.
             services.tasks()
                     .await(new StatusWriter(services.log(), services.tasks())
@@ -259,7 +254,7 @@ final class ConvergenceAction {
         storedEntry()
                 .filter(stored -> stored.recoveryUid().equals(recoveryUid)
                         && stored.wantedSource().equals(entry.wantedSource()))
-                .ifPresent(stored -> commit(
+                .ifPresent(stored -> services.commit(
                         new IntentChange.DropServerIntent(key, stored, action instanceof Done && entry.isRollback())));
         if (entry.role() == Role.CANDIDATE && storedEntry().isEmpty()) {
             // A leader of the last release has stored this tag, and the migration would revive the work from it.
@@ -267,7 +262,7 @@ final class ConvergenceAction {
                             key,
                             state().recordOf(key),
                             entry.isOfFailover() ? WritesToRestore.class : ReplacedSource.class)
-                    .ifPresent(this::commit);
+                    .ifPresent(services::commit);
         }
     }
 
@@ -302,10 +297,6 @@ final class ConvergenceAction {
     }
 
     private ReplicatedState state() {
-        return services.log().state();
-    }
-
-    private void commit(Change change) {
-        services.tasks().await(services.log().propose(change));
+        return services.state();
     }
 }

@@ -81,7 +81,7 @@ public final class ForcedReconnects {
 
     boolean startRepair(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
         return mayStart(replica, channel.source(), Purpose.REPAIR)
-                && start(replica, channel, Purpose.REPAIR, services.tasks().instant(), onEnded)
+                && start(replica, channel, Purpose.REPAIR, services.now(), onEnded)
                         .isPresent();
     }
 
@@ -97,7 +97,7 @@ public final class ForcedReconnects {
 
     boolean hasRecentlyEndedFor(InstanceKey source) {
         Instant endedAt = lastEndBySource.get(source);
-        return endedAt != null && endedAt.plus(RECENT).isAfter(services.tasks().instant());
+        return endedAt != null && endedAt.plus(RECENT).isAfter(services.now());
     }
 
     /** Finishes a reconnect that another process began. Blocks the calling thread. */
@@ -105,12 +105,8 @@ public final class ForcedReconnects {
         add(replica, channel, Purpose.REPAIR, onEnded).ifPresent(entry -> {
             // Check the replica's reconnect tag again: it may have belonged to a reconnect that this node has just
             // finished.
-            if (services.log()
-                    .state()
-                    .recordOf(replica)
-                    .get(ReconnectIntent.class)
-                    .isPresent()) {
-                attempt(replica, entry, services.tasks().instant());
+            if (services.state().recordOf(replica).get(ReconnectIntent.class).isPresent()) {
+                attempt(replica, entry, services.now());
             } else {
                 unfinishedReconnects.remove(replica);
             }
@@ -119,7 +115,7 @@ public final class ForcedReconnects {
 
     /** Retries, in the background, the interrupted reconnects that are due and whose replica is reachable. */
     void retryUnfinished(Predicate<InstanceKey> isReachable) {
-        Instant now = services.tasks().instant();
+        Instant now = services.now();
         unfinishedReconnects.forEach((replica, entry) -> {
             if (now.isAfter(entry.retryAt())
                     && isReachable.test(replica)
@@ -149,7 +145,7 @@ public final class ForcedReconnects {
             result = entry.reconnect().run();
         } finally {
             services.activity().endReconnect(replica);
-            Instant endedAt = services.tasks().instant();
+            Instant endedAt = services.now();
             lastEndBySource.values().removeIf(endedAt.minus(RECENT)::isAfter);
             lastEndBySource.put(entry.reconnect().source(), endedAt);
             if (entry.reconnect().isUnfinished()) {
@@ -165,7 +161,7 @@ public final class ForcedReconnects {
     }
 
     private ReplicaReconnect.Permission permission(InstanceKey replica, InstanceKey source, Purpose purpose) {
-        ReplicatedState state = services.log().state();
+        ReplicatedState state = services.state();
         boolean isTolerated = purpose == Purpose.CONFIRM_FAILURE
                 ? services.activity().isAwaited(source)
                 : isAtMostAdjusted(state.recoveries(), source);

@@ -4,7 +4,6 @@ import io.quorate.adapters.mysql.LoggedHistory;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.binlog.TransactionStamps.Stamp;
 import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.control.act.reconcile.plan.ServerRepair.CompareReplica;
 import io.quorate.control.act.reconcile.plan.ServerRepair.CompareRestart;
@@ -40,7 +39,7 @@ record HistoryComparison(RecoveryServices services, Consumer<Set<InstanceKey>> p
 
     Duration run(CompareRestart repair) {
         InstanceKey key = repair.server().key();
-        ServerRecord seen = services.log().state().recordOf(key);
+        ServerRecord seen = services.state().recordOf(key);
         GtidSet first;
         try (ServerGateway former = open(key);
                 ServerGateway successor = open(repair.successor())) {
@@ -67,7 +66,7 @@ record HistoryComparison(RecoveryServices services, Consumer<Set<InstanceKey>> p
                                 .orElseThrow()
                                 .id()))
                 && RecordChange.remove(key, seen, ReusedGtids.class)
-                        .map(this::commit)
+                        .map(change -> services.commit(change).isDone())
                         .orElse(true);
         if (isSettled) {
             LOG.info("{} has the transactions that {} wrote after its restart", repair.successor(), key);
@@ -78,8 +77,7 @@ record HistoryComparison(RecoveryServices services, Consumer<Set<InstanceKey>> p
 
     /** The times are compared on the server's own clock. */
     private List<Stamp> firstSinceFailure(LoggedHistory history, CompareRestart repair) throws ServerException {
-        Duration window =
-                Duration.between(repair.failedAt(), services.tasks().instant()).plusSeconds(2);
+        Duration window = Duration.between(repair.failedAt(), services.now()).plusSeconds(2);
         List<Stamp> stamps = new ArrayList<>();
         Instant oldest = Instant.MIN;
         for (List<Stamp> start : history.firstAfterEachStart(repair.server().serverId())) {
@@ -117,7 +115,8 @@ record HistoryComparison(RecoveryServices services, Consumer<Set<InstanceKey>> p
         }
         if (isSame
                 || put(repair.replica(), new IncompleteData(IncompleteData.Cause.DIVERGED, Optional.of(gtids), ""))) {
-            var _ = commit(new RecordChange.RemoveEntry(repair.replica(), repair.entry()));
+            var _ = services.commit(new RecordChange.RemoveEntry(repair.replica(), repair.entry()))
+                    .isDone();
         }
         return Duration.ZERO;
     }
@@ -132,10 +131,7 @@ record HistoryComparison(RecoveryServices services, Consumer<Set<InstanceKey>> p
     }
 
     private boolean put(InstanceKey server, RecordEntry entry) {
-        return commit(RecordChange.put(server, services.log().state().recordOf(server), entry));
-    }
-
-    private boolean commit(Change change) {
-        return services.tasks().await(services.log().propose(change)).isDone();
+        return services.commit(RecordChange.put(server, services.state().recordOf(server), entry))
+                .isDone();
     }
 }

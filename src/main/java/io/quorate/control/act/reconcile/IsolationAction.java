@@ -3,7 +3,6 @@ package io.quorate.control.act.reconcile;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
@@ -18,7 +17,6 @@ import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.reconcile.plan.IsolationRules;
 import io.quorate.control.act.reconcile.plan.IsolationRules.Decision;
@@ -68,7 +66,7 @@ final class IsolationAction {
     void run() {
         try {
             if (makeWritableIfSafe()) {
-                commit(new RemoveEntry(key, repair.fence()));
+                services.commit(new RemoveEntry(key, repair.fence()));
             }
         } catch (ServerException e) {
             LOG.warn("Failed to make {} writable after its isolation; retrying: {}", key, e.getMessage());
@@ -79,18 +77,17 @@ final class IsolationAction {
 
     /** Makes the primary writable if that is safe. Returns whether the {@code isolation-fence} tag can be removed. */
     private boolean makeWritableIfSafe() throws ServerException {
-        List<Instance> otherServers =
-                IsolationRules.otherServers(services.log().state(), key, repair.cluster()).stream()
-                        .flatMap(other -> probe(other).stream())
-                        .toList();
+        List<Instance> otherServers = IsolationRules.otherServers(services.state(), key, repair.cluster()).stream()
+                .flatMap(other -> probe(other).stream())
+                .toList();
         try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
             // Check first, because taking the lock costs a commit and most checks end with waiting.
             Decision decision = probeAndDecide(gateway, otherServers);
             if (decision != Decision.MAKE_WRITABLE || !lease.allows()) {
                 return decision == Decision.OBSOLETE;
             }
-            Instant now = services.tasks().instant();
-            Outcome lockOutcome = commit(new MetadataChange.LockServers(
+            Instant now = services.now();
+            Outcome lockOutcome = services.commit(new MetadataChange.LockServers(
                     new TreeSet<>(List.of(key)),
                     services.node(),
                     "end the isolation fence of " + key + Maintenance.LOCK_MARK,
@@ -126,8 +123,7 @@ final class IsolationAction {
             steps.add(new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true));
         }
         steps.add(new Step.SetReadOnly(key, /* readOnly= */ false, /* superReadOnly= */ false, REPLY_TIMEOUT));
-        Plan plan = Plan.of(
-                Stage.of("End the isolation fence", new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps)));
+        Plan plan = Plan.of("End the isolation fence", new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps));
         StepGuard guard =
                 () -> Verdict.refusedIf(!mayChangeServer(lockId), "its lock has ended, or a recovery has begun");
         WriteGate gate = WriteGate.of(services.log()::state, Readings.ofProbes(repair.cluster()));
@@ -148,17 +144,13 @@ final class IsolationAction {
     }
 
     private boolean mayChangeServer(long lockId) {
-        ReplicatedState state = services.log().state();
+        ReplicatedState state = services.state();
         Maintenance lock = state.metadata().maintenances().get(key);
         return lock != null
                 && lock.id() == lockId
-                && lock.isActiveAt(services.tasks().instant())
+                && lock.isActiveAt(services.now())
                 && !IsolationRules.mayHaveBeenReplaced(state, key, repair.cluster())
                 && lease.allows();
-    }
-
-    private Outcome commit(Change change) {
-        return services.tasks().await(services.log().propose(change));
     }
 
     private Optional<Instance> probe(InstanceKey server) {

@@ -155,14 +155,13 @@ public final class Reconciler {
     /** A new store, like one of log format 1, holds no statuses before this change. A duplicate has no effect. */
     private void storeStatusesOnce() {
         if (log.state().recoveries().statuses().isEmpty() && statusMigration.isDone()) {
-            statusMigration = log.propose(new RecoveryChange.MigrateServerStatuses(
-                            services.tasks().instant()))
+            statusMigration = log.propose(new RecoveryChange.MigrateServerStatuses(services.now()))
                     .toCompletableFuture();
         }
     }
 
     private ServerStatuses statusesOf(ReplicatedState state) {
-        ServerStatuses statuses = state.recoveries().serverStatuses();
+        ServerStatuses statuses = state.serverStatuses();
         awaitedServers.update(statuses);
         return statuses;
     }
@@ -268,7 +267,7 @@ public final class Reconciler {
             try {
                 services.tasks().execute(() -> run(schedule, claim, lease));
             } catch (RejectedExecutionException nodeIsStopping) {
-                schedule.release(claim, services.tasks().instant());
+                schedule.release(claim, services.now());
                 runningRepairs.decrementAndGet();
             }
         }
@@ -281,7 +280,7 @@ public final class Reconciler {
         } catch (RuntimeException e) {
             LOG.warn("Background repair {} of {} failed; retrying", claim.rule(), schedule.key(), e);
         }
-        schedule.release(claim, services.tasks().instant().plus(retryDelay));
+        schedule.release(claim, services.now().plus(retryDelay));
         try {
             startDueRepairs(schedule);
         } finally {
@@ -293,7 +292,7 @@ public final class Reconciler {
         InstanceKey key = schedule.key();
         ReplicatedState state = log.state();
         ServerStatuses currentStatuses = statusesOf(state);
-        Instant now = services.tasks().instant();
+        Instant now = services.now();
         EarlierObservations earlier = schedule.earlier();
         earlier.update(key, state, currentStatuses, Optional.ofNullable(observations.get(key)), now);
         return new ServerFacts(
@@ -330,7 +329,7 @@ public final class Reconciler {
                         .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
                         .isPresent()
                 && log.leadership().isLeader()
-                && state.recoveries().isLargeOutage(services.tasks().instant())
+                && state.recoveries().isLargeOutage(services.now())
                 && statusesOf(state).isFenced(key);
     }
 

@@ -149,7 +149,7 @@ final class RejoinAction {
     }
 
     private boolean hasFailedLosslessPrimary() {
-        return services.log().state().metadata().losslessEndOf(status.failed()).isPresent();
+        return services.state().metadata().losslessEndOf(status.failed()).isPresent();
     }
 
     private void rejoin() {
@@ -189,7 +189,7 @@ final class RejoinAction {
         }
         boolean isLastAttempt =
                 attempts.failuresByRecoveryUid.getOrDefault(status.recoveryUid(), 0) >= MAX_ATTEMPTS - 1;
-        boolean isUnderWay = services.log().state().recordOf(key).has(PendingCopy.class);
+        boolean isUnderWay = services.state().recordOf(key).has(PendingCopy.class);
         if (!(report instanceof OperationReport.FinishedRun ended) || !isLastAttempt || isUnderWay) {
             return Optional.empty();
         }
@@ -340,7 +340,7 @@ final class RejoinAction {
     }
 
     private void recordSteps(List<RecordSteps.Step> steps) {
-        services.tasks().await(services.log().propose(new RecordSteps(status.recoveryUid(), steps)));
+        services.commit(new RecordSteps(status.recoveryUid(), steps));
     }
 
     private OperationReport runOperation(Operation operation) {
@@ -348,6 +348,6 @@ final class RejoinAction {
     }
 
     private Instant now() {
-        return services.tasks().instant();
+        return services.now();
     }
 }

@@ -62,7 +62,7 @@ final class RepairActions {
         this.resumeRecovery = resumeRecovery;
         this.probeNow = probeNow;
         this.isUnreachable = isUnreachable;
-        this.startedAt = services.tasks().instant();
+        this.startedAt = services.now();
         services.activity().setReconnector(reconnects::startRepair);
     }
 
@@ -99,8 +99,7 @@ final class RepairActions {
             case ServerRepair.Converge converge -> {
                 return converge(converge, memory, lease);
             }
-            case ServerRepair.Commit commit ->
-                services.tasks().await(services.log().propose(commit.change()));
+            case ServerRepair.Commit commit -> services.commit(commit.change());
             case ServerRepair.ReadRestart read -> {
                 return new RestartReader(services, read.server(), read.end()).run(probeNow);
             }
@@ -127,7 +126,7 @@ final class RepairActions {
             }
             case ServerRepair.FinishUndo finish -> {
                 RepairAudit.record(services, "undo-recovery", finish.server(), finish.message());
-                services.tasks().await(services.log().propose(new RemoveEntry(finish.server(), finish.undo())));
+                services.commit(new RemoveEntry(finish.server(), finish.undo()));
             }
             case ServerRepair.RunOperation operation -> {
                 runOperation(operation, memory, lease);
@@ -155,13 +154,13 @@ final class RepairActions {
             // them can change.
             gateway.readStatus();
             long currentTimeout = gateway.netTimeout();
-            if (services.log().state().recordOf(replica).entries().contains(repair.entry())
+            if (services.state().recordOf(replica).entries().contains(repair.entry())
                     && lease.allows()
-                    && Claims.recoveryOn(services.log().state(), replica).isEmpty()) {
+                    && Claims.recoveryOn(services.state(), replica).isEmpty()) {
                 if (LoweredTimeouts.isLoweredValue(currentTimeout)) {
                     gateway.restoreNetTimeout(currentTimeout, repair.seconds());
                 }
-                services.tasks().await(services.log().propose(new RemoveEntry(replica, repair.entry())));
+                services.commit(new RemoveEntry(replica, repair.entry()));
             }
         } catch (ServerException e) {
             LOG.warn("Cannot restore replica_net_timeout on {}: {}", replica, e.getMessage());
@@ -169,19 +168,15 @@ final class RepairActions {
     }
 
     private void maintainSemiSync(ServerRepair.MaintainSemiSync repair, LeaderLease lease) {
-        Instant begunAt = services.tasks().instant();
+        Instant begunAt = services.now();
         SemiSyncGoal goal = repair.goal();
         SemiSyncExecutor.Owner owner = new SemiSyncExecutor.Owner(
                 WriteClaim.Kind.REPAIR,
                 "semi-sync",
                 lease,
-                () -> SemiSyncRules.mayContinue(services.log().state(), services.policies(), repair, begunAt)
+                () -> SemiSyncRules.mayContinue(services.state(), services.policies(), repair, begunAt)
                         .and(lease::check),
-                server -> SemiSyncRules.mayChange(
-                        services.log().state(),
-                        repair.topology(),
-                        server,
-                        services.tasks().instant()),
+                server -> SemiSyncRules.mayChange(services.state(), repair.topology(), server, services.now()),
                 _ -> {},
                 probeNow);
         SemiSyncExecutor executor =
@@ -190,7 +185,7 @@ final class RepairActions {
             try {
                 executor.run(_ -> goal);
             } finally {
-                semiSyncSchedule.end(goal.source(), services.tasks().instant());
+                semiSyncSchedule.end(goal.source(), services.now());
             }
         }
     }
@@ -205,7 +200,7 @@ final class RepairActions {
                 .orElseGet(() -> new ConvergenceAction(services, repair, isUnreachable, this::runAndAwait));
         memory.convergence = Optional.of(action);
         Duration delay = action.attempt(repair, lease);
-        ReplicatedState state = services.log().state();
+        ReplicatedState state = services.state();
         if (state.clusterIntents().changing(repair.key()).isEmpty()) {
             // Without the intent, an older probe would look like a change by hand.
             probeNow.accept(Set.of(repair.key()));

@@ -325,7 +325,6 @@ final class ReplicaReconnect {
     private boolean isRepointPending() {
         return permission.get() == Permission.DENIED
                 && log.state()
-                        .recoveries()
                         .serverStatuses()
                         .of(key)
                         .filter(ServerStatus::isRepointPending)

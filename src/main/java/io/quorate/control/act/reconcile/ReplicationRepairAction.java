@@ -100,7 +100,7 @@ final class ReplicationRepairAction {
 
     private OperationReport run(ReplicaRepair operation) {
         // A whole failover may have run since the rule was evaluated. The operation sees only running recoveries.
-        return operation.isBlockedBy(services.log().state().recoveries().serverStatuses())
+        return operation.isBlockedBy(services.state().serverStatuses())
                 ? new OperationReport.Refused(
                         operation, Refusal.of(RefusalCode.TOPOLOGY_CHANGED, ReplicaRepair.UNRESOLVED_RECOVERY))
                 : operationRunner.apply(OperationRequest.of(operation, LOCK_OWNER));
@@ -154,7 +154,7 @@ final class ReplicationRepairAction {
     }
 
     private Optional<RepairProgress> stored() {
-        return services.log().state().recordOf(key).get(RepairProgress.class);
+        return services.state().recordOf(key).get(RepairProgress.class);
     }
 
     /** Returns whether the tag is known to have this value. Otherwise the rule decides again after the next probe. */

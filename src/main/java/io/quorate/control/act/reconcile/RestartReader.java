@@ -39,8 +39,7 @@ record RestartReader(RecoveryServices services, InstanceKey server, LosslessEnd 
             }
             restart = Restart.UNREADABLE;
         }
-        services.tasks()
-                .await(services.log().propose(new LosslessEndChange.RecordRestart(server, end.recoveryUid(), restart)));
+        services.commit(new LosslessEndChange.RecordRestart(server, end.recoveryUid(), restart));
         probeNow.accept(Set.of(server));
         return Duration.ZERO;
     }

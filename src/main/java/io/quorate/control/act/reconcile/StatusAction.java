@@ -165,9 +165,7 @@ final class StatusAction {
             services.tasks().sleep(WritesToRestore.MIN_UPTIME.minus(server.uptime()));
         }
         WritesToRestore tag = new WritesToRestore(
-                status.recoveryId(),
-                services.tasks().instant(),
-                server.semiSync().sourceEnabled());
+                status.recoveryId(), services.now(), server.semiSync().sourceEnabled());
         if (!isRepairStillValid()) {
             return;
         }
@@ -179,7 +177,7 @@ final class StatusAction {
     }
 
     private void recordStep(String message) {
-        RecordSteps.Step step = new RecordSteps.Step(services.tasks().instant(), message);
+        RecordSteps.Step step = new RecordSteps.Step(services.now(), message);
         await(services.log().propose(new RecordSteps(status.recoveryUid(), List.of(step))));
     }
 
@@ -225,8 +223,7 @@ final class StatusAction {
     }
 
     private boolean isPrimaryAgain() {
-        return evidence.isPrimaryAgain(
-                services.log().state(), policy().promotion().appliesMySqlPromotion());
+        return evidence.isPrimaryAgain(services.state(), policy().promotion().appliesMySqlPromotion());
     }
 
     private RecoveryPolicy policy() {
@@ -246,8 +243,8 @@ final class StatusAction {
     }
 
     private boolean isStatusUnchanged() {
-        ReplicatedState state = services.log().state();
-        return state.recoveries().serverStatuses().of(key).equals(Optional.of(status))
+        ReplicatedState state = services.state();
+        return state.serverStatuses().of(key).equals(Optional.of(status))
                 || FormerPrimaries.statusOf(state, key).equals(Optional.of(status));
     }
 

@@ -77,7 +77,7 @@ record UnfinishedFailoverAction(
     /** A candidate that is writable only for this reason has not been promoted. Taking it for the primary would fence both servers. */
     private boolean isFenceDue(ServerStatus fence, Instance candidate) {
         return fence.state() == State.FENCE_PENDING
-                || services.tasks().instant().minus(candidate.uptime()).isAfter(fence.since());
+                || services.now().minus(candidate.uptime()).isAfter(fence.since());
     }
 
     private void enforce(ServerStatus fence, Instance candidate) {

@@ -161,10 +161,8 @@ public final class AnalysisMemory {
         Map<InstanceKey, IoThreadHistory> remaining = new HashMap<>(ioThreadHistories);
         remaining
                 .keySet()
-                .removeIf(key -> topology.member(key)
-                        .flatMap(Member::instance)
-                        .filter(Instance::isReplica)
-                        .isEmpty());
+                .removeIf(key ->
+                        topology.instance(key).filter(Instance::isReplica).isEmpty());
         return remaining;
     }
 

@@ -169,7 +169,7 @@ final class ReplicaStalls {
         // Compare the GTID sets to rule that out.
         boolean hasAppliedAll = channel.retrievedGtids()
                 .flatMap(retrievedGtids ->
-                        server.gtid().executed().filter(executedGtids -> executedGtids.contains(retrievedGtids)))
+                        server.executedGtids().filter(executedGtids -> executedGtids.contains(retrievedGtids)))
                 .isPresent();
         return !hasAppliedAll && stalledFor.compareTo(threshold.plus(channel.configuredDelay())) >= 0;
     }

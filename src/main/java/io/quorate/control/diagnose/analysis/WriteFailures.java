@@ -31,7 +31,7 @@ record WriteFailures(
             return server.binaryLog()
                             .coordinates()
                             .equals(other.server.binaryLog().coordinates())
-                    && server.gtid().executed().equals(other.server.gtid().executed());
+                    && server.executedGtids().equals(other.server.executedGtids());
         }
     }
 

@@ -25,7 +25,7 @@ final class ClusterContexts {
     static ClusterContext of(
             Topology topology, ReplicatedState state, Function<InstanceKey, Optional<Member>> findMember) {
         Set<InstanceKey> linkedServers = recordedMembersOutside(topology, state.clusters());
-        ServerStatuses statuses = state.recoveries().serverStatuses();
+        ServerStatuses statuses = state.serverStatuses();
         if (!statuses.byKey().isEmpty()) {
             serversLinkedByFence(topology, statuses).forEach(linkedServers::add);
         }

@@ -82,7 +82,7 @@ final class ErrantCheck {
     }
 
     private static Optional<GtidSet> executedGtids(Observation observation) {
-        return observation.instance().flatMap(instance -> instance.gtid().executed());
+        return observation.instance().flatMap(Instance::executedGtids);
     }
 
     private static Suspect updateSuspect(Optional<Suspect> previousSuspect, Observation probe, Observation source) {

@@ -22,8 +22,7 @@ public final class GroupMembers {
 
     /** Returns the topology extended by the known members of the failed server's group. */
     public static Topology addTo(Topology topology, InstanceKey failedServer, FleetView view) {
-        List<InstanceKey> groupMembers = topology.member(failedServer)
-                .flatMap(Member::instance)
+        List<InstanceKey> groupMembers = topology.instance(failedServer)
                 .flatMap(Instance::group)
                 .map(GroupMembership::members)
                 .orElse(List.of());

@@ -50,7 +50,7 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
     private Optional<Change> forgetUnreachable(
             ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {
         List<InstanceKey> unreachableServers = observations.values().stream()
-                .filter(o -> !state.recoveries().serverStatuses().isFenced(o.key()))
+                .filter(o -> !state.serverStatuses().isFenced(o.key()))
                 .filter(o -> o.lastSeen()
                         .map(time -> o.failingSince().orElse(time))
                         .map(time -> Duration.between(time, now).compareTo(forgetAfter) > 0)

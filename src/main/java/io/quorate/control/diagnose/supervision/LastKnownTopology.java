@@ -168,7 +168,6 @@ public final class LastKnownTopology {
                         && !stored.executedGtids().isEmpty()
                         && !record.executedGtids().isEmpty()
                         && log.state()
-                                .recoveries()
                                 .serverStatuses()
                                 .of(record.key())
                                 .filter(ServerStatus::isUnresolved)
@@ -183,7 +182,6 @@ public final class LastKnownTopology {
      */
     private boolean isUnprovenSubstitute(@Nullable LastKnownServer storedRecord, Instance server) {
         return log.state()
-                        .recoveries()
                         .serverStatuses()
                         .of(server.key())
                         .filter(ServerStatus::isUnresolved)
@@ -247,7 +245,7 @@ public final class LastKnownTopology {
         if (lost == null && !isRecordOutdated) {
             return false;
         }
-        boolean isFenced = state.recoveries().serverStatuses().isFenced(key);
+        boolean isFenced = state.serverStatuses().isFenced(key);
         if (lost == null) {
             Optional<PrimaryRole> role =
                     PrimaryRole.interruptedByRestart(storedRecord, observation).filter(ignored -> !isFenced);
@@ -280,7 +278,7 @@ public final class LastKnownTopology {
                 && storedRecord.identity().matches(server)
                 && isOnlyPrimary(key)
                 && !record.has(PendingCopy.class)
-                && !log.state().recoveries().serverStatuses().isFenced(key);
+                && !log.state().serverStatuses().isFenced(key);
         if (isTagged) {
             if (!isSamePrimary || !server.isReadOnly()) {
                 RecordChange.remove(key, record, WritableBeforeRestart.class).ifPresent(log::propose);
@@ -321,8 +319,7 @@ public final class LastKnownTopology {
                 .findByName(key.toString())
                 .filter(cluster -> cluster.members().stream()
                         .filter(member -> !member.equals(key)
-                                && state.recoveries()
-                                        .serverStatuses()
+                                && state.serverStatuses()
                                         .of(member)
                                         .filter(ServerStatus::isUnresolved)
                                         .isEmpty())

@@ -193,7 +193,6 @@ public final class Supervisors {
     private Observation recoveredClusterView(Observation observation) {
         InstanceKey key = observation.key();
         return log.state()
-                .recoveries()
                 .serverStatuses()
                 .of(key)
                 .filter(ServerStatus::isUnresolved)

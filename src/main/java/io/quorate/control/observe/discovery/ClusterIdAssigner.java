@@ -78,7 +78,7 @@ public final class ClusterIdAssigner {
         ReplicatedState state = log.state();
 
         List<ClusterView> clusters = List.copyOf(readModel.view().clusters());
-        ServerStatuses statuses = state.recoveries().serverStatuses();
+        ServerStatuses statuses = state.serverStatuses();
         List<Change> changes = new ArrayList<>(matcher.changes(
                 clusters.stream().map(cluster -> observe(cluster, statuses)).toList(),
                 state.clusters(),

@@ -45,12 +45,11 @@ public record QuarantinedServer(
                         .filter(ReplicationChannel::isReplicating)
                         .isEmpty());
         Optional<Instance> successor = view.member(currentPrimary).flatMap(Member::instance);
-        Optional<GtidSet> successorExecuted = successor.flatMap(i -> i.gtid().executed());
+        Optional<GtidSet> successorExecuted = successor.flatMap(Instance::executedGtids);
         Optional<GtidSet> reusedGtids = view.member(key)
                 .flatMap(member -> successor.flatMap(successorInstance -> LostTransactions.gtidsReusedByFormerPrimary(
                         member, successorInstance, view.state().recoveries().failoverStart(status))));
-        return returnedServer.flatMap(instance -> instance.gtid()
-                .executed()
+        return returnedServer.flatMap(instance -> instance.executedGtids()
                 .flatMap(executed ->
                         successorExecuted.map(successorGtids -> UnreplicatedTransactions.of(executed, successorGtids)))
                 .map(errantGtids -> reusedGtids.map(errantGtids::union).orElse(errantGtids))

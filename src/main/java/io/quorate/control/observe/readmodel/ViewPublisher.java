@@ -22,10 +22,6 @@ public interface ViewPublisher {
             AnalysisChangelog changelog,
             Map<InstanceKey, String> refusals);
 
-    default void publish(Topology topology, List<Diagnosis> diagnoses, AnalysisChangelog changelog) {
-        publish(topology, diagnoses, changelog, Map.of());
-    }
-
     /** Removes a cluster that no longer exists or was renamed. */
     void removeCluster(String clusterName);
 

@@ -191,9 +191,7 @@ public final class InstanceJson {
                 instance.map(Instance::configuredDelay).orElse(Duration.ZERO).toSeconds());
         json.writeStringField(
                 "ExecutedGtidSet",
-                formatGtidSet(member.observation()
-                        .fullInstance()
-                        .flatMap(fullInstance -> fullInstance.gtid().executed())));
+                formatGtidSet(member.observation().fullInstance().flatMap(Instance::executedGtids)));
         json.writeStringField("GtidPurged", formatGtidSet(gtid.purged()));
         json.writeStringField("GtidErrant", formatGtidSet(gtid.errant()));
         KeyJson.writeNullableLong(json, "SlaveLagSeconds", member.lag().seconds());

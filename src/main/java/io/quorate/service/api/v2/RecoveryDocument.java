@@ -9,7 +9,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
-import io.quorate.model.WriteOutage;
+import io.quorate.service.api.WriteOutage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,13 +1,12 @@
 package io.quorate.control.act.reconcile;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withLostServers;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
@@ -33,6 +32,7 @@ import io.quorate.model.RecoveryStep;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

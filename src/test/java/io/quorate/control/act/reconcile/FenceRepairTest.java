@@ -1,7 +1,5 @@
 package io.quorate.control.act.reconcile;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +10,7 @@ import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -35,6 +34,7 @@ import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.health.ReleasedCommits;
 import java.time.Duration;
 import java.time.Instant;

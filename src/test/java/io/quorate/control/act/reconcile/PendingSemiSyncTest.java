@@ -1,13 +1,12 @@
 package io.quorate.control.act.reconcile;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.tags.TagText;
@@ -23,6 +22,7 @@ import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

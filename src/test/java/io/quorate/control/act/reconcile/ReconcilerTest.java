@@ -1,7 +1,5 @@
 package io.quorate.control.act.reconcile;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withLostServers;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
@@ -12,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -46,6 +45,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

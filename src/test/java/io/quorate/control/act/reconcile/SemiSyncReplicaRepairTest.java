@@ -1,13 +1,12 @@
 package io.quorate.control.act.reconcile;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.model.Topologies.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.operations.run.FakeServers;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -18,6 +17,7 @@ import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

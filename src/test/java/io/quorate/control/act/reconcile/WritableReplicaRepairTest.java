@@ -1,7 +1,5 @@
 package io.quorate.control.act.reconcile;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withWritableReplicaRecovery;
 import static io.quorate.model.Topologies.NOW;
@@ -10,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -23,6 +22,7 @@ import io.quorate.control.diagnose.policy.PoliciesFixtures;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

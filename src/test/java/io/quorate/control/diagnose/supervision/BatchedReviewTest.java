@@ -1,12 +1,11 @@
 package io.quorate.control.diagnose.supervision;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.control.act.operations.run.FakeServers;
@@ -21,6 +20,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,10 @@
 package io.quorate.control.diagnose.supervision;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.operations.run.FakeServers;
@@ -21,6 +20,7 @@ import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.Topologies;
+import io.quorate.model.Verdict;
 import io.quorate.model.nodes.Tally;
 import io.quorate.model.nodes.Vote;
 import java.time.Instant;

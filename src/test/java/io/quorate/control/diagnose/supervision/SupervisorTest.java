@@ -1,7 +1,5 @@
 package io.quorate.control.diagnose.supervision;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresPolicy;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
@@ -16,6 +14,7 @@ import io.quorate.base.concurrent.ActorMailbox;
 import io.quorate.base.concurrent.Mailbox;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
@@ -42,6 +41,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.nodes.Tally;
 import io.quorate.model.nodes.Vote;
 import java.time.Duration;

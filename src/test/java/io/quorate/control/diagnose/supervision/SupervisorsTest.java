@@ -1,13 +1,12 @@
 package io.quorate.control.diagnose.supervision;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ActorMailbox;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -26,6 +25,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.quorate.control.observe.readmodel;
 
+import java.util.Map;
 import io.quorate.control.diagnose.analysis.AnalysisChangelog;
 import io.quorate.model.Topology;
 import java.util.List;
@@ -11,6 +12,6 @@ public final class ViewPublisherFixtures {
 
     /** Publishes a topology without diagnoses. */
     public static void publishUnanalyzed(ViewPublisher publisher, Topology topology) {
-        publisher.publish(topology, List.of(), AnalysisChangelog.EMPTY);
+        publisher.publish(topology, List.of(), AnalysisChangelog.EMPTY, Map.of());
     }
 }

@@ -39,7 +39,7 @@ class AnalysisRoutesTest {
         AnalysisChangelog changelog = AnalysisChangelog.EMPTY
                 .updatedWith(SampleServers.shopTopology(), diagnosesBeforeFailure, TestNode.NOW.minusSeconds(5))
                 .updatedWith(DEAD_PRIMARY_TOPOLOGY, diagnosesAfterFailure, TestNode.NOW);
-        node.readModel.publish(DEAD_PRIMARY_TOPOLOGY, diagnosesAfterFailure, changelog);
+        node.readModel.publish(DEAD_PRIMARY_TOPOLOGY, diagnosesAfterFailure, changelog, Map.of());
     }
 
     private static List<Diagnosis> diagnose(Topology topology) {

@@ -45,10 +45,10 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
                     remedy));
         }
         return channel.retrievedGtids()
-                .flatMap(received -> server.gtid().executed().map(received::subtract))
+                .flatMap(received -> server.executedGtids().map(received::subtract))
                 .flatMap(unapplied -> mayHoldLostTransactions
                         ? Optional.of(unapplied)
-                        : source.gtid().executed().map(all -> UnreplicatedTransactions.of(unapplied, all)))
+                        : source.executedGtids().map(all -> UnreplicatedTransactions.of(unapplied, all)))
                 .filter(missing -> !missing.isEmpty())
                 .map(missing -> new Refusal(
                         RefusalCode.ERRANT_TRANSACTIONS,

@@ -95,8 +95,7 @@ record PermitRules(
         GtidSet permitted = GtidSet.parse(given.gtids());
         return isApplying(planned.server())
                 && given.hasGtidsOf(planned.server())
-                && server.gtid()
-                        .executed()
+                && server.executedGtids()
                         .filter(executed -> executed.contains(permitted))
                         .map(executed -> UnreplicatedTransactions.of(executed, permitted))
                         .filter(added -> UnreplicatedTransactions.writtenBy(
@@ -108,7 +107,7 @@ record PermitRules(
     /** An attempt that failed after it had deleted the data leaves neither GTIDs nor databases. */
     private boolean wasEmptied() {
         return erasure.earlierAttempt().isPresent()
-                && facts.server().gtid().executed().filter(GtidSet::isEmpty).isPresent()
+                && facts.server().executedGtids().filter(GtidSet::isEmpty).isPresent()
                 && facts.databases().filter(List::isEmpty).isPresent();
     }
 
@@ -127,8 +126,7 @@ record PermitRules(
                         .minus(server.uptime())
                         .plus(UPTIME_PRECISION)
                         .isAfter(copy.request().startedAt())
-                && server.gtid()
-                        .executed()
+                && server.executedGtids()
                         .filter(executed -> !executed.isEmpty() && copy.hasDonorsTransactions(executed))
                         .isPresent()
                 && UniqueTransactions.of(facts)

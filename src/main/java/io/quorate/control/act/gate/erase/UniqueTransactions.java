@@ -25,15 +25,14 @@ public record UniqueTransactions(GtidSet gtids, boolean hasDiverged) {
     public static Optional<UniqueTransactions> of(ErasureFacts facts) {
         return facts.source()
                 .flatMap(source -> facts.server()
-                        .gtid()
-                        .executed()
+                        .executedGtids()
                         .flatMap(executed ->
-                                source.gtid().executed().map(all -> UnreplicatedTransactions.of(executed, all)))
+                                source.executedGtids().map(all -> UnreplicatedTransactions.of(executed, all)))
                         .map(errant -> withReusedGtids(errant, source, facts)));
     }
 
     private static UniqueTransactions withReusedGtids(GtidSet errant, Instance source, ErasureFacts facts) {
-        if (facts.server().gtid().executed().filter(GtidSet::isEmpty).isPresent()) {
+        if (facts.server().executedGtids().filter(GtidSet::isEmpty).isPresent()) {
             return new UniqueTransactions(errant, false);
         }
         Optional<GtidSet> reused = LostTransactions.gtidsReusedByFormerPrimary(
@@ -70,7 +69,7 @@ public record UniqueTransactions(GtidSet gtids, boolean hasDiverged) {
     private static boolean hasReusedGtidsOf(ReplicationGap gap, Instance server) {
         GtidSet reusable = gap.reusableBy(server);
         return reusable instanceof OracleGtidSet own
-                && server.gtid().executed().orElse(null) instanceof OracleGtidSet executed
+                && server.executedGtids().orElse(null) instanceof OracleGtidSet executed
                 && !own.intersect(executed).isEmpty();
     }
 

@@ -16,7 +16,6 @@ import io.quorate.control.act.jobs.plan.rolling.RollingSteps;
 import io.quorate.control.route.proxy.ClusterProxies;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
@@ -63,7 +62,7 @@ public final class RollingRestart implements JobDefinition {
         RollingOptions options = RollingOptions.of(request);
         return steps.stream()
                 .filter(step -> step.type().equals(RollingSteps.RESTART))
-                .flatMap(step -> cluster.topology().member(step.server()).flatMap(Member::instance).stream())
+                .flatMap(step -> cluster.topology().instance(step.server()).stream())
                 .flatMap(server ->
                         checkRestartStatement(server, options)
                                 .and(() -> checkPrivilege(server.key()))

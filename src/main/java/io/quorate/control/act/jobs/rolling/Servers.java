@@ -19,7 +19,6 @@ import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
@@ -76,8 +75,7 @@ final class Servers implements AutoCloseable {
 
     private StepOutcome run(WriteClaim.Kind kind, StepGuard guard, Step... steps) throws StepFailed {
         context.checkNotInterrupted();
-        Plan plan = Plan.of(
-                Stage.of(context.step().description(), ServerSteps.of(steps[0].key(), FailurePolicy.ABORT, steps)));
+        Plan plan = Plan.of(context.step().description(), ServerSteps.of(steps[0].key(), FailurePolicy.ABORT, steps));
         RecoveryServices services = context.services();
         PlanReport report;
         try (ServerWriters writers = services.writers(kind, context.step().description(), context.guard(), guard)) {

@@ -95,7 +95,7 @@ final class CloneRunner {
         String startFailure = "the clone did not start";
         try {
             if (!cloning.cloneFrom(
-                    donor, server.serverUuid(), server.gtid().executed().orElseThrow(), permit)) {
+                    donor, server.serverUuid(), server.executedGtids().orElseThrow(), permit)) {
                 LOG.warn(
                         "{} has cloned {} and shut down, and no supervisor process restarts it; start"
                                 + " it within {} min",

@@ -87,7 +87,7 @@ final class HistoryReset {
                     }
                 }
                 Optional<Refusal> refusal = gate.get()
-                        .check(server -> server.gtid().executed().equals(Optional.of(executed))
+                        .check(server -> server.executedGtids().equals(Optional.of(executed))
                                 ? Optional.empty()
                                 : Optional.of(Refusal.of(RefusalCode.WRONG_STATE, "its GTID set has just changed")))
                         .refusal();

@@ -7,7 +7,6 @@ import io.quorate.control.act.operations.plan.Preview;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -50,8 +49,7 @@ public final class PlanPreview {
 
     private static void addLines(ServerSteps serverSteps, String stage, Topology topology, List<Preview.Line> lines) {
         for (Step step : serverSteps.steps()) {
-            List<String> sql = topology.member(step.key())
-                    .flatMap(Member::instance)
+            List<String> sql = topology.instance(step.key())
                     .map(server -> new DryRun(server, source -> registeredName(source, topology)).statementsOf(step))
                     .orElse(List.of());
             lines.add(new Preview.Line(stage, step.key(), step.describe(), sql));

@@ -2,7 +2,6 @@ package io.quorate.control.act.operations.plan;
 
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import java.util.Collection;
@@ -64,8 +63,7 @@ public final class AccountCheck {
     }
 
     private static Optional<Refusal> refusal(Topology topology, InstanceKey key, String channel) {
-        return topology.member(key)
-                .flatMap(Member::instance)
+        return topology.instance(key)
                 .filter(instance -> instance.losesAccountOnStop(channel))
                 .filter(instance -> instance.channels().stream()
                         .anyMatch(candidate ->

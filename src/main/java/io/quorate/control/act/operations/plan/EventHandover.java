@@ -136,11 +136,11 @@ public final class EventHandover {
     public static Plan setEnabledPlan(InstanceKey server, List<Name> events, boolean isEnabled) {
         return events.isEmpty()
                 ? Plan.EMPTY
-                : Plan.of(Stage.of(
+                : Plan.of(
                         (isEnabled ? "Enable" : "Disable") + " scheduled events on " + server,
                         ServerSteps.of(
                                 server,
                                 FailurePolicy.REPORT_ONLY,
-                                new SettingStep.SetEventsEnabled(server, events, isEnabled))));
+                                new SettingStep.SetEventsEnabled(server, events, isEnabled)));
     }
 }

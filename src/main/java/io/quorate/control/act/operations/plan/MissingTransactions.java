@@ -28,7 +28,7 @@ public final class MissingTransactions {
      * advances the replica's position, so such gaps show only in {@code gtid_binlog_state}.
      */
     public static GtidSet skipped(Instance replica, GtidSet source) {
-        if (!(replica.gtid().executed().orElse(null) instanceof MariaDbGtidSet replicaSet)
+        if (!(replica.executedGtids().orElse(null) instanceof MariaDbGtidSet replicaSet)
                 || !(source instanceof MariaDbGtidSet)) {
             return MariaDbGtidSet.empty();
         }

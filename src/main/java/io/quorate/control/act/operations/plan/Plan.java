@@ -32,6 +32,11 @@ public record Plan(List<Stage> stages, List<ServerSteps> finallySteps) {
         return new Plan(List.of(stages));
     }
 
+    /** A plan of one stage, on one server. */
+    public static Plan of(String purpose, ServerSteps steps) {
+        return of(Stage.of(purpose, steps));
+    }
+
     /** Appends another plan. */
     public Plan then(Plan next) {
         List<Stage> all = new ArrayList<>(stages);

@@ -18,9 +18,9 @@ public final class PurgedGtidCheck {
      */
     public static Optional<Refusal> checkKnown(Instance replica, Instance source) {
         boolean isSourceKnown = source.isBinlogServer()
-                || (source.gtid().executed().isPresent()
+                || (source.executedGtids().isPresent()
                         && (source.gtid().purged().isPresent() || rejectsGapsItself(source)));
-        return isSourceKnown && replica.gtid().executed().isPresent()
+        return isSourceKnown && replica.executedGtids().isPresent()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.NO_GTID,

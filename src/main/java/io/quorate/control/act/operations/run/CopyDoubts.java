@@ -49,7 +49,7 @@ record CopyDoubts(OperationServices services) {
     private boolean holdsReplacedHistory(PendingCopy copy) {
         ReplicatedState state = services.log().state();
         return Stream.of(copy.donor(), copy.request().below())
-                .filter(state.recoveries().serverStatuses()::isFenced)
+                .filter(state.serverStatuses()::isFenced)
                 .anyMatch(server -> state.recordOf(server).has(ReusedGtids.class));
     }
 

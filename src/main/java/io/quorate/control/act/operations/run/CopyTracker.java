@@ -20,7 +20,6 @@ import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
 import io.quorate.model.ChannelSetup;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
@@ -113,7 +112,6 @@ final class CopyTracker {
     private boolean isSourceLeftBehind() {
         return services.log()
                 .state()
-                .recoveries()
                 .serverStatuses()
                 .of(source())
                 .filter(ServerStatus::isLeftBehind)
@@ -136,10 +134,8 @@ final class CopyTracker {
         if (earlier.isPresent() || !(operation instanceof Provisioning copy && !copy.isRewind())) {
             return earlier.flatMap(record -> record.request().ownChannel());
         }
-        Optional<ReplicationChannel> channel = topology.member(server())
-                .filter(Member::isLastCheckValid)
-                .flatMap(Member::instance)
-                .flatMap(Instance::channel);
+        Optional<ReplicationChannel> channel =
+                topology.reachableInstance(server()).flatMap(Instance::channel);
         return channel.isEmpty()
                 ? Optional.empty()
                 : connections

@@ -12,7 +12,6 @@ import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
@@ -74,7 +73,7 @@ final class DataChecks {
                 .to(key)
                 .binaryLogs()
                 .previousGtids(server.binaryLog().coordinates().file())
-                .flatMap(previous -> server.gtid().executed().filter(previous::contains))
+                .flatMap(previous -> server.executedGtids().filter(previous::contains))
                 .isPresent();
     }
 
@@ -88,8 +87,7 @@ final class DataChecks {
             Step.ChangeSource change, InstanceKey dataOrigin, boolean fetchesOwnTransactions) {
         Optional<Instance> replica = instance(change.key());
         Optional<Instance> source = instance(change.source());
-        Optional<GtidSet> replicaExecuted =
-                instance(dataOrigin).flatMap(server -> server.gtid().executed());
+        Optional<GtidSet> replicaExecuted = instance(dataOrigin).flatMap(Instance::executedGtids);
         if (replica.isEmpty() || source.isEmpty() || replicaExecuted.isEmpty()) {
             return Optional.empty();
         }
@@ -140,6 +138,6 @@ final class DataChecks {
     }
 
     private Optional<Instance> instance(InstanceKey key) {
-        return topology.member(key).flatMap(Member::instance);
+        return topology.instance(key);
     }
 }

@@ -52,8 +52,8 @@ record DiscardRecorder(Erasure erasure, ErasureFacts facts, Discard.Method metho
         Instance server = facts.server();
         GtidSet gtids = erasure.step() instanceof BinlogStep.RemoveErrantGtids reset ? reset.errant() : unique.gtids();
         GtidSet kept = UnreplicatedTransactions.commonPart(
-                server.gtid().executed().orElseThrow(),
-                facts.source().flatMap(source -> source.gtid().executed()).orElseThrow());
+                server.executedGtids().orElseThrow(),
+                facts.source().flatMap(Instance::executedGtids).orElseThrow());
         GtidSet errant = UnreplicatedTransactions.of(gtids, kept);
         Instant now = services.tasks().instant();
         return new Discard(
@@ -77,8 +77,8 @@ record DiscardRecorder(Erasure erasure, ErasureFacts facts, Discard.Method metho
         if (!(ownGtids instanceof OracleGtidSet own) || own.isEmpty()) {
             return List.of();
         }
-        SortedSet<InstanceKey> holders = new TreeSet<>(
-                services.log().state().recoveries().serverStatuses().replicasLeftWith(erasure.server()));
+        SortedSet<InstanceKey> holders =
+                new TreeSet<>(services.log().state().serverStatuses().replicasLeftWith(erasure.server()));
         for (Member member : facts.context().topology().members()) {
             if (member.instance()
                     .flatMap(LostTransactions::receivedGtids)

@@ -15,7 +15,6 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.Privileges;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
@@ -60,8 +59,7 @@ final class DryRunChecks {
         for (Step step : plan.steps()) {
             InstanceKey key = step instanceof CloneStep.PrepareCloneDonor prepare ? prepare.donor() : step.key();
             // A plan includes an unreachable server only for steps that may fail.
-            Optional<Instance> server =
-                    topology.member(key).filter(Member::isLastCheckValid).flatMap(Member::instance);
+            Optional<Instance> server = topology.reachableInstance(key);
             try {
                 Optional<Refusal> refusal = server.isPresent() ? check(step, server.get()) : Optional.empty();
                 if (refusal.isPresent()) {

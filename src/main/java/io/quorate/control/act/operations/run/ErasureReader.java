@@ -61,7 +61,6 @@ record ErasureReader(
     private Optional<InstanceKey> failedPrimary() {
         return services.log()
                 .state()
-                .recoveries()
                 .serverStatuses()
                 .of(erasure.server())
                 .map(ServerStatus::failed)
@@ -78,9 +77,7 @@ record ErasureReader(
             return topology;
         }
         Set<InstanceKey> others = new TreeSet<>();
-        topology.member(erasure.server())
-                .flatMap(Member::instance)
-                .ifPresent(server -> others.addAll(server.replicas()));
+        topology.instance(erasure.server()).ifPresent(server -> others.addAll(server.replicas()));
         topology.replicasOf(erasure.server()).forEach(replica -> others.add(replica.key()));
         if (erasure.donor().isPresent()) {
             others.add(erasure.donor().get());
@@ -127,14 +124,11 @@ record ErasureReader(
         Optional<LosslessEnd> end = facts.context().member(erasure.server()).flatMap(LosslessEnd::of);
         Reversibility reversibility = gateway.rewinding()
                 .assess(
-                        facts.server().gtid().executed().orElseThrow(),
-                        facts.source()
-                                .flatMap(source -> source.gtid().executed())
-                                .orElseThrow(),
+                        facts.server().executedGtids().orElseThrow(),
+                        facts.source().flatMap(Instance::executedGtids).orElseThrow(),
                         end.flatMap(record -> record.failure().replicatedUpTo()));
         return facts.with(new ErasureFacts.RewindFacts(
-                reversibility,
-                services.log().state().recoveries().serverStatuses().replicasLeftWith(erasure.server())));
+                reversibility, services.log().state().serverStatuses().replicasLeftWith(erasure.server())));
     }
 
     private List<InstanceKey> recipients() {

@@ -32,7 +32,7 @@ record LostBinlogTail(ServerConnections connections) {
 
     /** Once the replica has resumed, only the transactions themselves differ. */
     private boolean hasOlderTransactions(Instance replica, Instance source) {
-        GtidSet executed = replica.gtid().executed().orElse(null);
+        GtidSet executed = replica.executedGtids().orElse(null);
         if (executed == null) {
             return false;
         }

@@ -11,7 +11,6 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DataErrors;
 import io.quorate.model.GtidsOff;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.DataError;
 import io.quorate.model.RecordEntry.ReconnectIntent;
@@ -95,9 +94,7 @@ record RecordStateStore(OperationServices services, Topology topology) implement
     }
 
     private Optional<ServerCoordinates> coordinates(InstanceKey server, BinlogCoordinates position) {
-        return topology.member(server)
-                .flatMap(Member::instance)
-                .map(i -> new ServerCoordinates(server, i.serverUuid(), position));
+        return topology.instance(server).map(i -> new ServerCoordinates(server, i.serverUuid(), position));
     }
 
     private RecordWriter records() {

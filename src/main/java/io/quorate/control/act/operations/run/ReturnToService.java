@@ -31,7 +31,7 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
     private List<ServerStatus> fencesReleasedBy(Plan plan) {
         return plan.steps().stream()
                 .filter(step -> step instanceof Step.SetReadOnly setReadOnly && !setReadOnly.readOnly())
-                .flatMap(step -> log.state().recoveries().serverStatuses().fenceOf(step.key()).stream())
+                .flatMap(step -> log.state().serverStatuses().fenceOf(step.key()).stream())
                 .distinct()
                 .toList();
     }
@@ -96,7 +96,7 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
 
     private CompletionStage<?> recordRejoin(InstanceKey key, FinishedRun report) {
         Optional<ServerStatus> unresolvedStatus =
-                log.state().recoveries().serverStatuses().of(key).filter(ServerStatus::isUnresolved);
+                log.state().serverStatuses().of(key).filter(ServerStatus::isUnresolved);
         if (unresolvedStatus.isPresent()) {
             InstanceKey source = report.prediction()
                     .sources()

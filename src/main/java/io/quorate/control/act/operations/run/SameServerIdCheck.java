@@ -56,10 +56,10 @@ final class SameServerIdCheck {
     Optional<Refusal> refusal(Instance replica, GtidSet replicaExecuted, Instance source) throws ServerException {
         // If the new source is currently a descendant of the replica, it got all events with the replica's server_id
         // from the replica, so the replica lacks none of them.
-        if (source.gtid().executed().isEmpty() || topology.isAncestor(replica.key(), source.key())) {
+        if (source.executedGtids().isEmpty() || topology.isAncestor(replica.key(), source.key())) {
             return Optional.empty();
         }
-        GtidSet missing = source.gtid().executed().get().subtract(replicaExecuted);
+        GtidSet missing = source.executedGtids().get().subtract(replicaExecuted);
         GtidSet skippedGtids = missing instanceof MariaDbGtidSet mariaDbGtids
                 ? skippedGtidsOnMariaDb(replica, replicaExecuted, mariaDbGtids)
                 : skippedGtidsOnMySql(replica, source, (OracleGtidSet) missing);

@@ -37,8 +37,8 @@ record SharedHistory(ServerConnections connections) {
      * {@code server_id}. There, the newest common GTIDs must also have the same start times in both binary logs.
      */
     boolean existsBetween(Instance first, Instance second) throws ServerException {
-        GtidSet firstGtids = first.gtid().executed().orElse(null);
-        GtidSet secondGtids = second.gtid().executed().orElse(null);
+        GtidSet firstGtids = first.executedGtids().orElse(null);
+        GtidSet secondGtids = second.executedGtids().orElse(null);
         if (firstGtids == null || secondGtids == null) {
             return false;
         }
@@ -89,7 +89,7 @@ record SharedHistory(ServerConnections connections) {
             throws ServerException {
         List<MariaDbGtid> position = new ArrayList<>();
         position.add(new MariaDbGtid(wanted.domain(), wanted.server(), wanted.sequence() - MAX_COMPARED));
-        if (server.gtid().executed().orElse(null) instanceof MariaDbGtidSet executed) {
+        if (server.executedGtids().orElse(null) instanceof MariaDbGtidSet executed) {
             executed.position().lastGtids().stream()
                     .filter(gtid -> gtid.domain() != wanted.domain())
                     .forEach(position::add);

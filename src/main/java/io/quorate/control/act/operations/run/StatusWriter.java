@@ -61,7 +61,6 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
      */
     public static Optional<Change> fenceReleaseChange(ReplicatedLog log, InstanceKey key, Instant now) {
         return log.state()
-                .recoveries()
                 .serverStatuses()
                 .fenceOf(key)
                 .map(status -> new SetServerStatus(

@@ -56,8 +56,7 @@ record UniqueTransactionExport(
     private Checked<Optional<Discard.Export>> save(Path directory, UniqueTransactions unique)
             throws IOException, ServerException {
         InstanceKey server = erasure.server();
-        GtidSet elsewhere =
-                facts.source().flatMap(source -> source.gtid().executed()).orElseThrow();
+        GtidSet elsewhere = facts.source().flatMap(Instance::executedGtids).orElseThrow();
         ErrantExport export = new ErrantExport(
                 server, connections.to(server).binaryLogs(), facts.reversal().map(Reversal::start));
         ErrantExport.Result result = unique.hasDiverged()
@@ -101,7 +100,7 @@ record UniqueTransactionExport(
         boolean isFormerPrimary = facts.context().failoverStartedAt().isPresent()
                 && !facts.server().isReplica();
         GtidSet errant =
-                UnreplicatedTransactions.of(purged, source.gtid().executed().orElseThrow());
+                UnreplicatedTransactions.of(purged, source.executedGtids().orElseThrow());
         Instance restarted = isFormerPrimary ? facts.server() : source;
         return gtidsAtLastStart(restarted)
                 .filter(common -> !hasReusedGtidsAmong(common, restarted))

@@ -46,8 +46,7 @@ final class CommitConfirmationRule {
     private static boolean hasCommitted(Instance primary, RecoveryRecord recovery) {
         return recovery.cost()
                 .flatMap(RecoveryCost::baseline)
-                .flatMap(baseline -> primary.gtid()
-                        .executed()
+                .flatMap(baseline -> primary.executedGtids()
                         .map(executed -> !baseline.held()
                                 .contains(UnreplicatedTransactions.writtenBy(
                                         executed, primary.serverUuid(), primary.serverId()))))

@@ -73,7 +73,7 @@ final class CostRule {
     }
 
     private Optional<ServerRepair> correction() {
-        GtidSet executed = server.gtid().executed().orElse(null);
+        GtidSet executed = server.executedGtids().orElse(null);
         Instance primary = currentPrimary().orElse(null);
         if (executed == null
                 || primary == null
@@ -124,8 +124,7 @@ final class CostRule {
                                 .map(Baseline::held)
                                 .map(executed::subtract)
                                 .orElse(executed)));
-        return primary.gtid()
-                .executed()
+        return primary.executedGtids()
                 .map(held -> UnreplicatedTransactions.of(unknownAtPromotion, held))
                 .filter(missing -> !missing.isEmpty());
     }

@@ -38,7 +38,7 @@ final class DiscardRules {
     }
 
     private static Optional<ServerRepair> confirm(ServerFacts facts, Discard discard, Instance server) {
-        GtidSet executed = server.gtid().executed().orElse(null);
+        GtidSet executed = server.executedGtids().orElse(null);
         if (executed == null) {
             return Optional.empty();
         }
@@ -59,7 +59,7 @@ final class DiscardRules {
 
     /** The server itself must have the GTIDs, because the primary may fail before any replica has received them. */
     private static Optional<ServerRepair> retire(ServerFacts facts, Discard discard, Instance server) {
-        GtidSet executed = server.gtid().executed().orElse(null);
+        GtidSet executed = server.executedGtids().orElse(null);
         if (executed == null || isBeingErased(facts)) {
             return Optional.empty();
         }
@@ -73,7 +73,7 @@ final class DiscardRules {
         if (primary == null) {
             return Optional.empty();
         }
-        long commits = primary.gtid().executed().map(discard::commitsToRetire).orElse(0L);
+        long commits = primary.executedGtids().map(discard::commitsToRetire).orElse(0L);
         if (commits > Discard.MAX_GTIDS_TO_RETIRE) {
             return discard.isIssuer(server) ? Optional.empty() : advance(facts, discard, Discard.State.RETIRED);
         }

@@ -69,8 +69,8 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
         return serverLookup
                 .apply(status.key())
                 .filter(server -> !server.isReplica())
-                .flatMap(server -> server.gtid().executed())
-                .flatMap(executedGtids -> successor.gtid().executed().map(executedGtids::contains))
+                .flatMap(Instance::executedGtids)
+                .flatMap(executedGtids -> successor.executedGtids().map(executedGtids::contains))
                 .orElse(false);
     }
 
@@ -93,8 +93,7 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
     }
 
     private static List<UUID> gtidSourceUuids(Instance server) {
-        return server.gtid()
-                .executed()
+        return server.executedGtids()
                 .map(set -> set.<List<UUID>>fold(OracleGtidSet::sourceUuids, mariaDb -> List.of()))
                 .orElse(List.of());
     }

@@ -142,7 +142,7 @@ public final class FenceRules {
                 .entryOf(candidate.key())
                 .filter(entry -> entry.wantedSource().equals(Optional.of(oldPrimary.key())))
                 .isPresent();
-        GtidSet held = oldPrimary.gtid().executed().orElse(null);
+        GtidSet held = oldPrimary.executedGtids().orElse(null);
         if (!isToReturn
                 || held == null
                 || candidate.isReplica()

@@ -86,8 +86,7 @@ final class GtidRestoreRule {
 
     /** Turning GTIDs off makes the coordinates equal, so they count only once the old relay logs are applied. */
     private static boolean isReady(Instance server, ReplicationChannel channel, GtidsOff entry) {
-        return server.gtid()
-                        .executed()
+        return server.executedGtids()
                         .filter(executed -> executed.contains(entry.received()))
                         .isPresent()
                 && (mayRefetch(server, channel)

@@ -35,7 +35,7 @@ final class HistoryRule {
 
     private static Optional<ServerRepair> ofReplica(ServerFacts facts, UncomparedGtids entry) {
         return facts.reachableInstance(facts.key())
-                .flatMap(server -> server.gtid().executed())
+                .flatMap(Instance::executedGtids)
                 .filter(executed -> executed.contains(entry.gtids()))
                 .flatMap(_ -> facts.topology().flatMap(Topology::primary))
                 .filter(primary -> primary.isLastCheckValid() && !primary.key().equals(facts.key()))
@@ -61,7 +61,7 @@ final class HistoryRule {
         Instance server = observation.instance().orElseThrow();
         return facts.reachableInstance(status.primary())
                 .filter(_ -> isInDoubt(facts, server))
-                .flatMap(successor -> successor.gtid().executed())
+                .flatMap(Instance::executedGtids)
                 .flatMap(executed -> LostTransactions.missingAtStart(server, executed))
                 .flatMap(sinceStart -> LostTransactions.reusedGtids(server, sinceStart))
                 .map(shared -> new ServerRepair.CompareRestart(

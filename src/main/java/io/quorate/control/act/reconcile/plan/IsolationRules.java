@@ -52,8 +52,7 @@ public final class IsolationRules {
      * failover, until Quorate has checked whether the candidate was promoted and has resolved the primary's status.
      */
     public static boolean mayHaveBeenReplaced(ReplicatedState state, InstanceKey primary, Topology cluster) {
-        return state.recoveries()
-                        .serverStatuses()
+        return state.serverStatuses()
                         .of(primary)
                         .filter(ServerStatus::isUnresolved)
                         .isPresent()

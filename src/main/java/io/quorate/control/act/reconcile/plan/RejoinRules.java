@@ -104,8 +104,8 @@ final class RejoinRules {
 
     private static boolean hasAllOf(Member primary, Instance server) {
         return primary.instance()
-                .flatMap(instance -> instance.gtid().executed())
-                .flatMap(held -> server.gtid().executed().map(own -> UnreplicatedTransactions.of(own, held)))
+                .flatMap(Instance::executedGtids)
+                .flatMap(held -> server.executedGtids().map(own -> UnreplicatedTransactions.of(own, held)))
                 .filter(GtidSet::isEmpty)
                 .isPresent();
     }

@@ -207,7 +207,7 @@ public record ReplicaRepair(
     /** MariaDB rejects a replica that is ahead of its source. An intermediate source fetches again what it has lost in a restart. */
     private Optional<Refusal> checkIoError(Topology topology, Instance replica) {
         StoppedThreads stopped = StoppedThreads.of(replica);
-        Instance server = topology.member(source).flatMap(Member::instance).orElse(null);
+        Instance server = topology.instance(source).orElse(null);
         if (server == null
                 || !stopped.isPositionRejected()
                 || !replica.usesMariaDbGtid()
@@ -293,8 +293,7 @@ public record ReplicaRepair(
                 .anyMatch(server -> retrievedButMissingOn(server, replica).isEmpty());
         // Once commits no longer wait for the replica, each of them lacks a second copy for as long as it stays
         // stopped.
-        boolean doCommitsWait = topology.member(source)
-                .flatMap(Member::instance)
+        boolean doCommitsWait = topology.instance(source)
                 .map(server -> server.semiSync().sourceActive())
                 .orElse(true);
         if (isAppliedOnAReplica || !replica.semiSync().replicaEnabled() || !doCommitsWait) {
@@ -314,8 +313,7 @@ public record ReplicaRepair(
     }
 
     private static boolean hasRecoverableRelayLogs(Instance replica) {
-        return replica.gtid()
-                .executed()
+        return replica.executedGtids()
                 .filter(replica.channel().orElseThrow()::hasRecoverableRelayLogs)
                 .isPresent();
     }
@@ -344,8 +342,7 @@ public record ReplicaRepair(
     private static Optional<GtidSet> retrievedButMissingOn(Instance server, Instance replica) {
         return replica.channel()
                 .flatMap(channel -> channel.retrievedGtids())
-                .map(retrieved -> server.gtid()
-                        .executed()
+                .map(retrieved -> server.executedGtids()
                         .map(executed -> UnreplicatedTransactions.of(retrieved, executed))
                         .orElse(retrieved))
                 .filter(missing -> !missing.isEmpty());

@@ -40,7 +40,7 @@ final class RequiredGtidsRule {
                 .flatMap(RecoveryRecord::ended)
                 .flatMap(end -> facts.probedSince(key, end))
                 .orElse(null);
-        if (recovery == null || primary == null || primary.gtid().executed().isEmpty()) {
+        if (recovery == null || primary == null || primary.executedGtids().isEmpty()) {
             return Optional.empty();
         }
         Optional<ServerRepair> drop =

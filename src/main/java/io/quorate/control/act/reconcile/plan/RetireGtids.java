@@ -51,11 +51,10 @@ record RetireGtids(InstanceKey key, Discard discard) implements SingleServerOper
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReachable(key)
-                .check(primary ->
-                        canCommit(primary) && primary.gtid().executed().isPresent()
-                                ? Optional.empty()
-                                : Optional.of(Refusal.of(RefusalCode.TOPOLOGY_CHANGED, key + " cannot commit now")))
-                .plan(primary -> plan(primary.gtid().executed().orElseThrow()));
+                .check(primary -> canCommit(primary) && primary.executedGtids().isPresent()
+                        ? Optional.empty()
+                        : Optional.of(Refusal.of(RefusalCode.TOPOLOGY_CHANGED, key + " cannot commit now")))
+                .plan(primary -> plan(primary.executedGtids().orElseThrow()));
     }
 
     private PlanningResult plan(GtidSet executed) {

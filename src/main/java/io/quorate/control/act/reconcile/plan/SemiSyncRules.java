@@ -200,9 +200,7 @@ public final class SemiSyncRules {
                 new ServerRepair.AfterGracePeriod(source.key() + " unreachable", UNREACHABLE_PRIMARY_DELAY, repair);
             case SemiSyncGoal.Released _ ->
                 new ServerRepair.AfterGracePeriod(
-                        source.gtid().executed() + " " + source.binaryLog().coordinates(),
-                        WAITING_COMMIT_DELAY,
-                        repair);
+                        source.executedGtids() + " " + source.binaryLog().coordinates(), WAITING_COMMIT_DELAY, repair);
             default -> repair;
         };
     }
@@ -369,9 +367,8 @@ public final class SemiSyncRules {
      * settings could then report waiting commits as successful.
      */
     private static boolean isPrimaryInDoubt(ReplicatedState state, InstanceKey primary) {
-        return state.recoveries().serverStatuses().isFenced(primary)
-                || state.recoveries()
-                        .serverStatuses()
+        return state.serverStatuses().isFenced(primary)
+                || state.serverStatuses()
                         .of(primary)
                         .filter(ServerStatus::isUnresolved)
                         .isPresent()
@@ -385,7 +382,7 @@ public final class SemiSyncRules {
     public static Verdict mayChange(ReplicatedState state, Topology topology, InstanceKey server, Instant now) {
         // Client commits may still be waiting on a fenced server, and disabling semi-sync would report them as
         // successful.
-        if (state.recoveries().serverStatuses().isFenced(server)) {
+        if (state.serverStatuses().isFenced(server)) {
             return Verdict.refused(server + " is fenced");
         }
         return Claims.obstacles(state, ClaimPriority.REPAIR, topology, List.of(server), now)

@@ -57,7 +57,7 @@ public record ReplicaPosition(
         return new ReplicaPosition(
                 instance.key(),
                 instance.channels(),
-                instance.gtid().executed(),
+                instance.executedGtids(),
                 instance.impairments().blockage());
     }
 

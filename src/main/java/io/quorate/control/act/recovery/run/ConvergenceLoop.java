@@ -145,13 +145,12 @@ public record ConvergenceLoop(
 
         @Override
         public boolean isFenced(InstanceKey key) {
-            return state().recoveries().serverStatuses().isFenced(key);
+            return state().serverStatuses().isFenced(key);
         }
 
         @Override
         public boolean hasRestartedSinceRecovery(Instance server) {
-            Instant latestStart =
-                    loop.services.tasks().instant().minus(server.uptime()).plusSeconds(1);
+            Instant latestStart = loop.services.now().minus(server.uptime()).plusSeconds(1);
             return state().recoveries()
                     .recovery(recoveryUid)
                     .filter(recovery -> latestStart.isAfter(recovery.startedAt()))
@@ -193,7 +192,7 @@ public record ConvergenceLoop(
         }
 
         private ReplicatedState state() {
-            return loop.services.log().state();
+            return loop.services.state();
         }
     }
 }

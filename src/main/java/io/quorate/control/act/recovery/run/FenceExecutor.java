@@ -11,7 +11,6 @@ import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepOutcome;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.model.InstanceKey;
@@ -94,8 +93,7 @@ public final class FenceExecutor {
         Step fence = new Step.SetReadOnly(
                 key, /* readOnly= */ true, /* superReadOnly= */ true, timeout, /* isForced= */ true);
         List<Step> steps = Stream.concat(Stream.of(fence), laterStep.stream()).toList();
-        return Plan.of(Stage.of(
-                "Set " + key + " read-only", new ServerSteps(key, ServerSteps.FailurePolicy.REPORT_ONLY, steps)));
+        return Plan.of("Set " + key + " read-only", new ServerSteps(key, ServerSteps.FailurePolicy.REPORT_ONLY, steps));
     }
 
     public void setRetryRule(Function<InstanceKey, Retry> rule) {
@@ -178,12 +176,12 @@ public final class FenceExecutor {
         StepGuard isWanted = () ->
                 Verdict.refusedIf(hadStatus && !hasUnresolvedStatus(services, server), server + " is no longer fenced");
         WriteClaim claim = new WriteClaim(WriteClaim.Kind.FENCE, "fence", lease, isWanted);
-        Instant deadline = services.tasks().instant().plus(RETRY_PERIOD);
+        Instant deadline = services.now().plus(RETRY_PERIOD);
         return () -> {
             try {
                 run(services, plan, claim, lease.and(isWanted), timeline);
             } catch (Failed e) {
-                if (!services.tasks().instant().isAfter(deadline)) {
+                if (!services.now().isAfter(deadline)) {
                     return false;
                 }
                 timeline.accept("failed to set the server read-only: " + e.getMessage());
@@ -193,7 +191,7 @@ public final class FenceExecutor {
     }
 
     private static boolean hasUnresolvedStatus(RecoveryServices services, InstanceKey server) {
-        ServerStatuses statuses = services.log().state().recoveries().serverStatuses();
+        ServerStatuses statuses = services.state().serverStatuses();
         return statuses.of(server).filter(ServerStatus::isUnresolved).isPresent();
     }
 

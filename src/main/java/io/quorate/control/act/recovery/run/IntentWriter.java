@@ -55,7 +55,7 @@ public final class IntentWriter {
         this.context = context;
         this.request = context.request();
         this.kind = request.kind().orElseThrow();
-        ReplicatedState state = context.services().log().state();
+        ReplicatedState state = context.state();
         InstanceKey primary = request.topology()
                 .primary()
                 .filter(root -> !kind.replacesPrimary())

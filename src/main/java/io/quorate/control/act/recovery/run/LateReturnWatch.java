@@ -33,13 +33,13 @@ public final class LateReturnWatch implements AutoCloseable {
     private LateReturnWatch(RecoveryContext context, BooleanSupplier mayBeBack, Plan setReadOnlyPlan) {
         this.context = context;
         this.mayBeBack = mayBeBack;
-        this.oldPrimaryKey = context.request().failure().key();
+        this.oldPrimaryKey = context.failedServer();
         this.setReadOnlyPlan = setReadOnlyPlan;
     }
 
     /** Watches the primary that a takeover has demoted. */
     public static LateReturnWatch afterDemotion(RecoveryContext context) {
-        InstanceKey key = context.request().failure().key();
+        InstanceKey key = context.failedServer();
         return start(context, () -> true, FenceExecutor.readOnlyPlan(key, PROBE_TIMEOUT, Optional.empty()));
     }
 

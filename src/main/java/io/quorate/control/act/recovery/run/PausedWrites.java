@@ -47,7 +47,7 @@ public record PausedWrites(RecoveryContext context) {
      * @param retryTime how long to repeat a failed attempt, unless a failover waits to replace the primary
      */
     public Result restore(Plan plan, StepGuard guard, Duration retryTime) {
-        return restore(plan, Readings.ofIdentities(context.request().topology()), guard, retryTime);
+        return restore(plan, Readings.ofIdentities(context.topology()), guard, retryTime);
     }
 
     private Result restore(Plan plan, Readings readings, StepGuard guard, Duration retryTime) {
@@ -120,7 +120,7 @@ public record PausedWrites(RecoveryContext context) {
                                                 .serversToProbe(),
                                         PROBE_TIMEOUT),
                         primary());
-        PlanContext planContext = planContext(servers);
+        PlanContext planContext = context.planContext(servers);
         if (planContext
                 .requireReachable(primary())
                 .value()
@@ -145,18 +145,11 @@ public record PausedWrites(RecoveryContext context) {
         if (intent == null) {
             return Verdict.refused("the tag " + WritesToRestore.TAG + " has been removed");
         }
-        return switch (new PrimaryWrites(intent, planContext(probe.apply(intent.servers()))).next()) {
+        return switch (new PrimaryWrites(intent, context.planContext(probe.apply(intent.servers()))).next()) {
             case NextAction.Resume _ -> Verdict.allowed();
             case NextAction.Wait wait -> Verdict.unknown(wait.reason());
             default -> Verdict.refused(primary() + " can become writable again");
         };
-    }
-
-    private PlanContext planContext(Topology servers) {
-        return new PlanContext(
-                servers,
-                context.policy().otherFailures().operationPolicy(),
-                context.tasks().instant());
     }
 
     private Result left(String reason) {
@@ -201,7 +194,7 @@ public record PausedWrites(RecoveryContext context) {
 
     /** The old primary's committed entry, which an earlier recovery may have set. */
     private Optional<WritesToRestore> ofPrimary() {
-        return context.services().log().state().recordOf(primary()).get(WritesToRestore.class);
+        return context.state().recordOf(primary()).get(WritesToRestore.class);
     }
 
     /** Records the writes to restore, and waits for the commit.  */
@@ -226,10 +219,10 @@ public record PausedWrites(RecoveryContext context) {
     }
 
     private InstanceKey primary() {
-        return context.request().failure().key();
+        return context.failedServer();
     }
 
     private RecoveryHistory history() {
-        return context.services().log().state().recoveries();
+        return context.state().recoveries();
     }
 }

@@ -66,8 +66,7 @@ public final class PromotionChanges {
      */
     public List<Change> forFailover(InstanceKey successor, Optional<GtidSet> held, RecoveryServices services) {
         List<Change> changes = new ArrayList<>(forTakeover(successor, held, services));
-        changes.addAll(
-                downtimes(List.of(request.failure().key()), services.tasks().instant()));
+        changes.addAll(downtimes(List.of(request.failure().key()), services.now()));
         losslessEndChange(services).ifPresent(changes::add);
         return changes;
     }
@@ -89,8 +88,7 @@ public final class PromotionChanges {
                 .member(failed)
                 .flatMap(member -> losslessFailure(member, services))
                 .<LosslessEndChange>map(failure -> new RecordLosslessEnd(failed, request.uid(), failure))
-                .or(() -> services.log()
-                        .state()
+                .or(() -> services.state()
                         .metadata()
                         .losslessEndOf(failed)
                         .map(outdated -> new DropLosslessEnd(failed, outdated.recoveryUid())));
@@ -145,13 +143,13 @@ public final class PromotionChanges {
     public List<Change> forTakeover(InstanceKey successor, Optional<GtidSet> held, RecoveryServices services) {
         List<Change> changes = new ArrayList<>();
         changes.add(publication(services, successor, held));
-        ClusterRegistry clusters = services.log().state().clusters();
+        ClusterRegistry clusters = services.state().clusters();
         String name = request.failure().clusterName();
         String recordedName = name.equals(request.topology().name()) ? clusters.recordedName(request.topology()) : name;
         changes.add(new RenameCluster(recordedName, successor.toString(), aliasToStore(successor)));
         changes.add(new EndDowntime(successor));
         InstanceKey formerPrimary = request.failure().key();
-        ReplicatedState state = services.log().state();
+        ReplicatedState state = services.state();
         ServerRecord former = state.recordOf(formerPrimary);
         former.get(PendingSemiSync.class)
                 .ifPresent(pending -> changes.add(RecordChange.put(successor, state.recordOf(successor), pending)));
@@ -160,11 +158,7 @@ public final class PromotionChanges {
                 .forEach(changes::add);
         String domain = request.failure().clusterDomain();
         if (!domain.isEmpty()) {
-            changes.add(new PutHostAttribute(
-                    Registrations.NO_HOST,
-                    domain,
-                    successor.toString(),
-                    services.tasks().instant()));
+            changes.add(new PutHostAttribute(Registrations.NO_HOST, domain, successor.toString(), services.now()));
         }
         return changes;
     }
@@ -188,8 +182,7 @@ public final class PromotionChanges {
     private String aliasToStore(InstanceKey successor) {
         FailureSummary failure = request.failure();
         String successorAlias = request.topology()
-                .member(successor)
-                .flatMap(Member::instance)
+                .instance(successor)
                 .map(Instance::clusterAlias)
                 .orElse("");
         boolean isAliasImplicit = failure.clusterAlias().isEmpty()
@@ -208,8 +201,8 @@ public final class PromotionChanges {
         FailureSummary failure = request.failure();
         String alias = failure.clusterAlias().isEmpty() ? failure.clusterName() : failure.clusterAlias();
         String prefix = services.keyValuePrefix().replaceAll("/+$", "") + "/";
-        List<String> baseKeys = new ArrayList<>(FormerAliasKeys.find(
-                services.log().state(), prefix, failure.key().toString(), alias));
+        List<String> baseKeys = new ArrayList<>(
+                FormerAliasKeys.find(services.state(), prefix, failure.key().toString(), alias));
         baseKeys.add(prefix + alias);
         SortedMap<String, String> entries = new TreeMap<>();
         SortedSet<String> addressKeys = new TreeSet<>();

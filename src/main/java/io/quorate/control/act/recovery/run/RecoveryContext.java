@@ -22,6 +22,7 @@ import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
@@ -30,6 +31,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Restarts;
+import io.quorate.model.Topology;
 import io.quorate.model.Verdict;
 import io.quorate.model.intent.ClusterRecord;
 import java.time.Duration;
@@ -106,12 +108,30 @@ public final class RecoveryContext implements AutoCloseable {
         return request;
     }
 
+    /** In a takeover, the primary that is being replaced. */
+    public InstanceKey failedServer() {
+        return request.failure().key();
+    }
+
+    /** The cluster at the time of the diagnosis. */
+    public Topology topology() {
+        return request.topology();
+    }
+
     public RecoveryServices services() {
         return services;
     }
 
     public Tasks tasks() {
         return tasks;
+    }
+
+    public PlanContext planContext(Topology probed) {
+        return new PlanContext(probed, policy().otherFailures().operationPolicy(), tasks.instant());
+    }
+
+    public ReplicatedState state() {
+        return services.state();
     }
 
     /** The cluster's policy as it was when the recovery began. A later change does not affect a running recovery. */
@@ -185,8 +205,7 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** The recovery's claim ends with its result, although its hooks may still be running. */
     private boolean hasResult() {
-        return services.log()
-                .state()
+        return services.state()
                 .recoveries()
                 .recovery(request.uid())
                 .filter(recovery -> !recovery.isRunning())
@@ -202,7 +221,7 @@ public final class RecoveryContext implements AutoCloseable {
     public Instant firstAttemptAt() {
         return request()
                 .predecessor()
-                .map(services().log().state().recoveries()::attemptsUpTo)
+                .map(services().state().recoveries()::attemptsUpTo)
                 .map(attempts -> attempts.get(0).startedAt())
                 .orElse(startedAt);
     }
@@ -214,7 +233,7 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** The cluster's record, with this recovery's part of the intent. For the recovery's own thread, once it is registered. */
     public ClusterRecord clusterRecord() {
-        ReplicatedState state = services.log().state();
+        ReplicatedState state = services.state();
         return state.clusterRecord(state.recoveries().recovery(request.uid()).orElseThrow())
                 .with(intent().current());
     }
@@ -359,14 +378,10 @@ public final class RecoveryContext implements AutoCloseable {
                     : services.log().propose(change);
             if (change instanceof RenameCluster rename) {
                 // Until the rename, the fenced primary would still count as the cluster's primary.
-                outcome = outcome.exceptionallyCompose(lost -> services.log()
-                                        .state()
-                                        .clusters()
-                                        .findByName(rename.from())
-                                        .isPresent()
-                                && !mustStop()
-                        ? services.log().propose(change)
-                        : CompletableFuture.failedFuture(lost));
+                outcome = outcome.exceptionallyCompose(lost ->
+                        services.state().clusters().findByName(rename.from()).isPresent() && !mustStop()
+                                ? services.log().propose(change)
+                                : CompletableFuture.failedFuture(lost));
             }
             if (change instanceof CompleteHooks) {
                 // Only the next leader would notice the loss, and it would run the hooks again. A repeat is harmless.

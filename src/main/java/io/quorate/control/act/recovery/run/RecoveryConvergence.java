@@ -9,7 +9,6 @@ import io.quorate.control.act.recovery.plan.converge.NextAction.NeedsOperator;
 import io.quorate.control.act.recovery.plan.converge.NextAction.RejoinBelow;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.Verdict;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
@@ -75,10 +74,8 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                 context.policy(),
                 /* isInRecovery= */ true,
                 isUnreachable,
-                key -> context.request()
-                        .topology()
-                        .member(key)
-                        .flatMap(Member::instance)
+                key -> context.topology()
+                        .instance(key)
                         .flatMap(server -> server.gtid().errant()),
                 plan -> {
                     PlanReport report = context.run(plan, guard);

@@ -78,8 +78,7 @@ public record RecoveryProbes(RecoveryContext context) {
                                 .filter(key -> knownTopology.member(key).isEmpty())
                                 .map(key -> lastObservation.apply(key).orElseGet(() -> Observation.unprobed(key))))
                 .toList();
-        Function<InstanceKey, Annotations> stored =
-                context.services().log().state().annotationsIn(knownTopology.name());
+        Function<InstanceKey, Annotations> stored = context.state().annotationsIn(knownTopology.name());
         return Topology.of(
                 knownTopology.name(),
                 observations,
@@ -88,7 +87,7 @@ public record RecoveryProbes(RecoveryContext context) {
 
     /** A server without a source forms a topology of its own, and takes its replicas out of the recovery's topology. */
     public List<InstanceKey> recordedReplicasOf(InstanceKey source) {
-        return context.services().log().state().fleet().lastKnown().values().stream()
+        return context.state().fleet().lastKnown().values().stream()
                 .filter(server -> server.profile().channels().stream()
                         .anyMatch(channel -> channel.source().equals(source)))
                 .map(LastKnownServer::key)
@@ -101,7 +100,7 @@ public record RecoveryProbes(RecoveryContext context) {
      * from the diagnosis may predate that entry. If the entry is not committed yet, it is derived from the server's last stored state.
      */
     public Topology withCurrentRole(Topology probedTopology, InstanceKey primary) {
-        ReplicatedState state = context.services().log().state();
+        ReplicatedState state = context.state();
         Optional<PrimaryRole> role = state.recordOf(primary)
                 .get(PrimaryRole.class)
                 .or(() -> Optional.ofNullable(state.fleet().lastKnown().get(primary))

@@ -16,7 +16,7 @@ public record RecoveryRecords(RecoveryContext context) {
 
     /** The committed record, which may be newer than the one in the recovery's topology. */
     public ServerRecord of(InstanceKey server) {
-        return context.services().log().state().recordOf(server);
+        return context.state().recordOf(server);
     }
 
     /** Does not block. Completes with whether the entry is stored. */

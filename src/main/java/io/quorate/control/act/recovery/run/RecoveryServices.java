@@ -1,7 +1,5 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.model.Verdict;
 import io.quorate.adapters.hooks.HookEvent;
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.hooks.HookValues;
@@ -11,10 +9,15 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.diagnose.policy.Policies;
 import io.quorate.model.FailureSummary;
+import io.quorate.model.Verdict;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -50,6 +53,15 @@ public record RecoveryServices(
 
     public ReplicatedState state() {
         return log.state();
+    }
+
+    public Instant now() {
+        return tasks.instant();
+    }
+
+    /** Blocks until the change is committed or refused. */
+    public Outcome commit(Change change) {
+        return tasks.await(log.propose(change));
     }
 
     public InstantSource clock() {

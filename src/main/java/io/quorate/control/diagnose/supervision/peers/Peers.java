@@ -1,6 +1,5 @@
 package io.quorate.control.diagnose.supervision.peers;
 
-import io.quorate.model.Verdict;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.peer.PeerChannel;
@@ -10,6 +9,7 @@ import io.quorate.control.observe.probing.ProbeSharing;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.ClaimPriority;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.PeerNode;

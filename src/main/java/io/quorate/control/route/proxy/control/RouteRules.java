@@ -104,8 +104,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
     }
 
     private boolean isWritable(InstanceKey server) {
-        return cluster.member(server)
-                .flatMap(Member::instance)
+        return cluster.instance(server)
                 .filter(instance -> !instance.isReadOnly())
                 .isPresent();
     }

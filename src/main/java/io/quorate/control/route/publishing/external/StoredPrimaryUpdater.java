@@ -73,7 +73,7 @@ final class StoredPrimaryUpdater {
         // Read the state before the view: a later write then makes the conditional write fail.
         ReplicatedState state = log.state();
         FleetView view = readModel.view();
-        ServerStatuses statuses = state.recoveries().serverStatuses();
+        ServerStatuses statuses = state.serverStatuses();
         for (ClusterView cluster : view.clusters()) {
             Optional<String> publishedPrimary = state.keyValues().get(prefix + cluster.alias());
             if (checksOnlyChangedClusters

@@ -44,8 +44,9 @@ class ErasureGateTest {
     private static final CopyOptions ERASE = new CopyOptions(true, false, 0, Optional.empty(), false);
     private static final CopyOptions DISCARD = new CopyOptions(true, true, 0, Optional.empty(), false);
 
-    private static final Erasure RESET =
-            new Erasure(new ForgetErrant(SERVER), new BinlogStep.RemoveErrantGtids(SERVER, OracleGtidSet.empty()));
+    private static final Erasure RESET = new Erasure(
+            new ForgetErrant(SERVER, /* isExportOptional= */ false),
+            new BinlogStep.RemoveErrantGtids(SERVER, OracleGtidSet.empty()));
     private static final Erasure PURGE = new Erasure(
             new PurgeLogs(SERVER, Optional.empty(), true),
             new BinlogStep.PurgeBinaryLogs(SERVER, "binlog.000002", OptionalInt.empty()));

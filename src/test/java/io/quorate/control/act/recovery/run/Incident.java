@@ -1,7 +1,5 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.control.diagnose.policy.ClusterPolicyFixtures.withRecovery;
@@ -15,6 +13,7 @@ import io.quorate.adapters.hooks.HookSettingsFixtures;
 import io.quorate.adapters.hooks.HookValues;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.control.act.operations.run.FakeServers;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.run.control.RecoveryRunner;
@@ -29,6 +28,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

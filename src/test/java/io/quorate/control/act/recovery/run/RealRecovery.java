@@ -1,7 +1,5 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static io.quorate.adapters.mysql.MySqlSettingsFixtures.withNameResolution;
 import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
@@ -15,6 +13,7 @@ import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.policy.PoliciesFixtures;
@@ -32,6 +31,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Secret;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

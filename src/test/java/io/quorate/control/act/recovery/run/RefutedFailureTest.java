@@ -1,10 +1,10 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Verdict;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

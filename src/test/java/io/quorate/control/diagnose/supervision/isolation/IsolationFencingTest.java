@@ -1,7 +1,5 @@
 package io.quorate.control.diagnose.supervision.isolation;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
@@ -14,6 +12,7 @@ import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.Values;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.UncommittedFences;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.tags.TestTags;
@@ -33,6 +32,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

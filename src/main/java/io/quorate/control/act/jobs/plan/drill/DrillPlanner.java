@@ -7,7 +7,6 @@ import io.quorate.control.act.jobs.plan.TakeoverJobPlanner;
 import io.quorate.control.act.jobs.plan.TakeoverTargets;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.Verdict;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobRequest;
@@ -45,7 +44,7 @@ public final class DrillPlanner implements JobPlanner {
         InstanceKey target = takeover.steps().get(0).server();
         List<String> obstacles = new ArrayList<>(takeover.obstacles());
         obstacles.addAll(new TakeoverTargets(cluster).obstaclesToReturn());
-        Optional<Instance> targetInstance = cluster.topology().member(target).flatMap(Member::instance);
+        Optional<Instance> targetInstance = cluster.topology().instance(target);
         cluster.primary()
                 .instance()
                 .flatMap(from ->

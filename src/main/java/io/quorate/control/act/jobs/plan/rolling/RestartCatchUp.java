@@ -31,9 +31,8 @@ public final class RestartCatchUp {
                         || channel.executedCoordinates().isAfter(end));
         return hasReachedEnd
                 || (channel.usesGtid()
-                        && source.gtid()
-                                .executed()
-                                .flatMap(wanted -> replica.gtid().executed().filter(has -> has.contains(wanted)))
+                        && source.executedGtids()
+                                .flatMap(wanted -> replica.executedGtids().filter(has -> has.contains(wanted)))
                                 .isPresent());
     }
 }

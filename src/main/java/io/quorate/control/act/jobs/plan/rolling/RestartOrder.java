@@ -135,8 +135,7 @@ final class RestartOrder {
             }
             // That takeover accepts a missing account, but the old primary needs it after its upgrade.
             if (primary.instance().filter(server -> server.channels().isEmpty()).isPresent()
-                    && topology.member(target)
-                            .flatMap(Member::instance)
+                    && topology.instance(target)
                             .filter(Instance::replicationCredentialsAvailable)
                             .isEmpty()) {
                 obstacles.add("the replication account for " + primary.key() + " cannot be read from " + target

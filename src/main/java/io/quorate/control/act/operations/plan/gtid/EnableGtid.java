@@ -88,7 +88,7 @@ public record EnableGtid(InstanceKey key) implements SingleServerOperation {
     }
 
     private Optional<Refusal> checkNotPurged(Replica replica, Instance source) {
-        Optional<GtidSet> executed = replica.instance().gtid().executed();
+        Optional<GtidSet> executed = replica.instance().executedGtids();
         Optional<GtidSet> purged = source.gtid().purged();
         if (executed.isEmpty() || purged.isEmpty() || executed.get().contains(purged.get())) {
             return Optional.empty();
@@ -106,9 +106,8 @@ public record EnableGtid(InstanceKey key) implements SingleServerOperation {
      */
     private Optional<Refusal> checkNoGap(Replica replica, Instance source, PlanContext planContext) {
         boolean isComplete = replica.instance()
-                .gtid()
-                .executed()
-                .flatMap(executed -> source.gtid().executed().map(executed::contains))
+                .executedGtids()
+                .flatMap(executed -> source.executedGtids().map(executed::contains))
                 .orElse(false);
         return isComplete || replica.instance().version().isMariaDb() || keepsUp(replica, planContext)
                 ? Optional.empty()
@@ -140,9 +139,9 @@ public record EnableGtid(InstanceKey key) implements SingleServerOperation {
         List<Step> steps = new ArrayList<>();
         if (positioning == Positioning.ORACLE_GTID && keepsUp(replica, planContext)) {
             planContext
-                    .member(replica.source())
-                    .flatMap(Member::instance)
-                    .flatMap(source -> source.gtid().executed())
+                    .topology()
+                    .instance(replica.source())
+                    .flatMap(Instance::executedGtids)
                     .ifPresent(gtids -> steps.add(new Step.AwaitExecuted(
                             key,
                             gtids,

@@ -69,8 +69,8 @@ public record ErrantTransactions(Instance instance, OracleGtidSet errant) {
     }
 
     private static Checked<ErrantTransactions> of(Topology topology, Instance instance, Instance source) {
-        Optional<GtidSet> replicaExecuted = instance.gtid().executed();
-        Optional<GtidSet> sourceExecuted = source.gtid().executed();
+        Optional<GtidSet> replicaExecuted = instance.executedGtids();
+        Optional<GtidSet> sourceExecuted = source.executedGtids();
         Optional<OracleGtidSet> errant = replicaExecuted.isEmpty() || sourceExecuted.isEmpty()
                 ? Optional.empty()
                 : ErrantGtids.confirmed(

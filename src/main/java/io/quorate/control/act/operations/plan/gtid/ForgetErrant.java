@@ -30,10 +30,6 @@ import java.util.Optional;
  */
 public record ForgetErrant(InstanceKey key, boolean isExportOptional) implements SingleServerOperation {
 
-    public ForgetErrant(InstanceKey key) {
-        this(key, /* isExportOptional= */ false);
-    }
-
     @Override
     public String name() {
         return "gtid-errant-reset-master";
@@ -63,7 +59,7 @@ public record ForgetErrant(InstanceKey key, boolean isExportOptional) implements
         boolean isExecutedSetEmpty = planContext
                 .requireReachable(key)
                 .value()
-                .flatMap(instance -> instance.gtid().executed())
+                .flatMap(Instance::executedGtids)
                 .map(GtidSet::isEmpty)
                 .orElse(false);
         return isExecutedSetEmpty

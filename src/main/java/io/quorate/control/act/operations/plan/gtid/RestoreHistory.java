@@ -48,7 +48,7 @@ public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Sin
         if (!instance.gtid().supportsOracleGtid()) {
             return Optional.of(Refusal.of(RefusalCode.NO_GTID, key + " does not use MySQL GTIDs"));
         }
-        String executed = instance.gtid().executed().map(GtidSet::toLine).orElse(null);
+        String executed = instance.executedGtids().map(GtidSet::toLine).orElse(null);
         if (executed == null) {
             return Optional.of(Refusal.of(RefusalCode.NO_GTID, "the executed GTID set of " + key + " is unknown"));
         }

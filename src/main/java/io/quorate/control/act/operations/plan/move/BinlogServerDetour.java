@@ -38,8 +38,7 @@ record BinlogServerDetour(InstanceKey replica, InstanceKey binlogServerSource, I
     }
 
     private static Optional<InstanceKey> sourceOfBinlogServer(Topology topology, InstanceKey key) {
-        return topology.member(key)
-                .flatMap(Member::instance)
+        return topology.instance(key)
                 .filter(Instance::isBinlogServer)
                 .flatMap(server -> topology.sourceOf(key))
                 .map(Member::key);

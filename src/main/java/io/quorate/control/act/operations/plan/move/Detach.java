@@ -11,7 +11,6 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
@@ -62,9 +61,9 @@ public record Detach(InstanceKey replica) implements Operation {
         steps.add(new Step.DetachSource(replica, probedReplica.channel().name(), probedReplica.source()));
         steps.addAll(probedReplica.restartSteps());
         return new PlanningResult.Ready(
-                Plan.of(Stage.of(
+                Plan.of(
                         "Detach " + replica + " from " + probedReplica.source(),
-                        new ServerSteps(replica, FailurePolicy.ABORT, steps, probedReplica.restartSteps()))),
+                        new ServerSteps(replica, FailurePolicy.ABORT, steps, probedReplica.restartSteps())),
                 Prediction.UNCHANGED
                         .withoutSource(replica)
                         .withRisks(List.of(replica + " receives nothing from " + probedReplica.source()

@@ -92,7 +92,7 @@ public record MakePrimary(InstanceKey replica) implements Operation {
     }
 
     private Optional<Refusal> checkNoSiblingAhead(Replica probedReplica, PlanContext planContext) {
-        Optional<GtidSet> executed = probedReplica.instance().gtid().executed();
+        Optional<GtidSet> executed = probedReplica.instance().executedGtids();
         if (executed.isEmpty() || !probedReplica.channel().usesGtid()) {
             return Optional.of(new Refusal(
                     RefusalCode.NO_GTID,
@@ -108,7 +108,7 @@ public record MakePrimary(InstanceKey replica) implements Operation {
             }
             Optional<GtidSet> siblingExecuted = sibling.instance()
                     .filter(i -> !i.key().equals(replica) && sibling.isLastCheckValid())
-                    .flatMap(i -> i.gtid().executed())
+                    .flatMap(Instance::executedGtids)
                     .filter(siblingSet -> !executed.get().contains(siblingSet));
             if (siblingExecuted.isPresent()) {
                 return Optional.of(new Refusal(
@@ -127,7 +127,7 @@ public record MakePrimary(InstanceKey replica) implements Operation {
 
     private static boolean mayBeAheadWithoutGtids(Member sibling, Replica probedReplica) {
         return sibling.instance()
-                .filter(server -> server.gtid().executed().isEmpty())
+                .filter(server -> server.executedGtids().isEmpty())
                 .flatMap(Instance::channel)
                 .filter(channel -> channel.readCoordinates()
                                 .compareTo(probedReplica.channel().executedCoordinates())

@@ -106,7 +106,7 @@ final class MoveChecks {
     static Optional<Refusal> checkNotPurged(Replica replica, Instance source) {
         return PurgedGtidCheck.checkKnown(replica.instance(), source)
                 .or(() -> PurgedGtidCheck.mayCatchUp(
-                                replica.key(), replica.instance().gtid().executed(), source)
+                                replica.key(), replica.instance().executedGtids(), source)
                         .objection()
                         .map(reason -> new Refusal(
                                         RefusalCode.PURGED,

@@ -15,7 +15,6 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -125,9 +124,9 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
         steps.addAll(PositionMove.changeSource(
                 probedReplica, below, new Position.Fixed(destination.coordinates()), planContext.policy()));
         return new PlanningResult.Ready(
-                Plan.of(Stage.of(
+                Plan.of(
                         "Place " + replica + " below " + below,
-                        new ServerSteps(replica, FailurePolicy.ABORT, steps, PositionMove.rollback(probedReplica)))),
+                        new ServerSteps(replica, FailurePolicy.ABORT, steps, PositionMove.rollback(probedReplica))),
                 Prediction.of(replica, below));
     }
 }

@@ -20,10 +20,9 @@ final class MoveMethods {
     private MoveMethods() {}
 
     static boolean isByGtid(Topology topology, InstanceKey replica, InstanceKey source) {
-        Optional<Replica> knownReplica = topology.member(replica)
-                .flatMap(Member::instance)
-                .flatMap(i -> Replica.of(i).value());
-        Optional<Instance> newSource = topology.member(source).flatMap(Member::instance);
+        Optional<Replica> knownReplica =
+                topology.instance(replica).flatMap(i -> Replica.of(i).value());
+        Optional<Instance> newSource = topology.instance(source);
         return knownReplica.isPresent()
                 && newSource.isPresent()
                 && GtidMove.isPossible(knownReplica.get(), newSource.get());
@@ -37,10 +36,9 @@ final class MoveMethods {
 
     /** Whether the replica uses binlog coordinates and both servers have Pseudo-GTID entries in their logs. */
     private static boolean isByPseudoGtid(Topology topology, InstanceKey replica, InstanceKey target) {
-        Optional<Replica> knownReplica = topology.member(replica)
-                .flatMap(Member::instance)
-                .flatMap(i -> Replica.of(i).value());
-        Optional<Instance> newSource = topology.member(target).flatMap(Member::instance);
+        Optional<Replica> knownReplica =
+                topology.instance(replica).flatMap(i -> Replica.of(i).value());
+        Optional<Instance> newSource = topology.instance(target);
         return knownReplica.isPresent()
                 && newSource.isPresent()
                 && !newSource.get().isBinlogServer()
@@ -101,17 +99,14 @@ final class MoveMethods {
     }
 
     private static boolean isBinlogServer(Topology topology, InstanceKey key) {
-        return topology.member(key)
-                .flatMap(Member::instance)
-                .map(Instance::isBinlogServer)
-                .orElse(false);
+        return topology.instance(key).map(Instance::isBinlogServer).orElse(false);
     }
 
     /** Returns the group's primary if the server is a Group Replication secondary. */
     static Optional<InstanceKey> groupPrimary(PlanContext planContext, InstanceKey key) {
         return planContext
-                .member(key)
-                .flatMap(Member::instance)
+                .topology()
+                .instance(key)
                 .filter(Instance::isGroupSecondary)
                 .flatMap(Instance::upstream);
     }

@@ -11,7 +11,6 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
@@ -69,8 +68,7 @@ public record Reattach(InstanceKey replica) implements Operation {
         }
         steps.add(new Step.StartReplication(replica, probedReplica.channel().name(), Step.Threads.BOTH));
         return new PlanningResult.Ready(
-                Plan.of(Stage.of(
-                        "Reattach " + replica + " to " + source, new ServerSteps(replica, FailurePolicy.ABORT, steps))),
+                Plan.of("Reattach " + replica + " to " + source, new ServerSteps(replica, FailurePolicy.ABORT, steps)),
                 Prediction.of(replica, source));
     }
 }

@@ -220,7 +220,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             steps.add(changeSource);
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, true));
             steps.add(new ChannelStep.StartUntilGtids(
-                    server, channel, pair.rejoiningServer().gtid().executed().orElseThrow(), lostTransactions.get()));
+                    server, channel, pair.rejoiningServer().executedGtids().orElseThrow(), lostTransactions.get()));
             steps.add(new Step.AwaitExecuted(
                     server, lostTransactions.get(), planContext.policy().replicaTimeout()));
             steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
@@ -291,8 +291,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
 
     private Optional<GtidSet> ownTransactionsToFetch(RejoinServers pair, PlanContext planContext) {
         return pair.successor()
-                .gtid()
-                .executed()
+                .executedGtids()
                 .flatMap(held ->
                         planContext.member(server).flatMap(member -> CutBinaryLog.transactionsToFetch(member, held)));
     }

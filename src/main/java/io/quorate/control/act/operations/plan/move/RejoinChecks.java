@@ -29,8 +29,8 @@ public final class RejoinChecks {
     }
 
     public static Optional<Refusal> checkNoErrantTransactions(RejoinServers pair) {
-        Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
-        Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
+        Optional<GtidSet> successorExecuted = pair.successor().executedGtids();
+        Optional<GtidSet> serverExecuted = pair.rejoiningServer().executedGtids();
         if (successorExecuted.isEmpty() || serverExecuted.isEmpty()) {
             return Optional.of(Refusal.of(
                     RefusalCode.NO_GTID,
@@ -83,11 +83,9 @@ public final class RejoinChecks {
                 && server.channel()
                         .filter(channel -> !channel.sqlThread().isRunning())
                         .isPresent()
-                && server.gtid()
-                        .executed()
+                && server.executedGtids()
                         .flatMap(own -> pair.successor()
-                                .gtid()
-                                .executed()
+                                .executedGtids()
                                 .map(executed -> UnreplicatedTransactions.of(own, executed)))
                         .filter(missing -> !missing.isEmpty() && areWaitingCommits(missing, pair.successor()))
                         .isPresent();
@@ -119,8 +117,7 @@ public final class RejoinChecks {
         }
         return channel.retrievedGtids()
                 .flatMap(received -> pair.successor()
-                        .gtid()
-                        .executed()
+                        .executedGtids()
                         .map(successorExecuted -> UnreplicatedTransactions.of(received, successorExecuted)))
                 .filter(missing -> !missing.isEmpty() && !areWaitingCommits(missing, pair.successor()))
                 .map(missing -> new Refusal(
@@ -133,8 +130,7 @@ public final class RejoinChecks {
     static Optional<Refusal> checkNoGap(RejoinServers pair) {
         Instance rejoiningServer = pair.rejoiningServer();
         return pair.successor()
-                .gtid()
-                .executed()
+                .executedGtids()
                 .map(successorExecuted -> MissingTransactions.skipped(rejoiningServer, successorExecuted))
                 .filter(gap -> !gap.isEmpty())
                 .map(gap -> new Refusal(
@@ -147,7 +143,7 @@ public final class RejoinChecks {
     static Optional<Refusal> checkNotPurged(RejoinServers pair) {
         Instance server = pair.rejoiningServer();
         return PurgedGtidCheck.checkKnown(server, pair.successor())
-                .or(() -> PurgedGtidCheck.mayCatchUp(server.key(), server.gtid().executed(), pair.successor())
+                .or(() -> PurgedGtidCheck.mayCatchUp(server.key(), server.executedGtids(), pair.successor())
                         .objection()
                         .map(reason ->
                                 new Refusal(RefusalCode.PURGED, reason, rebuildAdvice(server, pair.successor()))));

@@ -71,7 +71,7 @@ public final class RelayLogLossCheck {
     }
 
     private static Optional<Refusal> check(Topology topology, Replica replica, InstanceKey newSource, String action) {
-        Optional<GtidSet> executed = replica.instance().gtid().executed();
+        Optional<GtidSet> executed = replica.instance().executedGtids();
         Optional<GtidSet> retrieved = replica.channel().retrievedGtids();
         if (!mayHoldLastCopy(topology, replica)) {
             return Optional.empty();
@@ -89,9 +89,8 @@ public final class RelayLogLossCheck {
         for (Member other : topology.members()) {
             if (other.isLastCheckValid() && !other.key().equals(replica.key())) {
                 gtidsOnlyInRelayLogs = other.instance()
-                        .flatMap(server -> server.key().equals(newSource)
-                                ? receivedGtids(server)
-                                : server.gtid().executed())
+                        .flatMap(server ->
+                                server.key().equals(newSource) ? receivedGtids(server) : server.executedGtids())
                         .map(gtidsOnlyInRelayLogs::subtract)
                         .orElse(gtidsOnlyInRelayLogs);
             }
@@ -133,8 +132,7 @@ public final class RelayLogLossCheck {
 
     static Optional<GtidSet> receivedGtids(Instance server) {
         Optional<GtidSet> retrieved = server.channel().flatMap(ReplicationChannel::retrievedGtids);
-        return server.gtid()
-                .executed()
+        return server.executedGtids()
                 .map(executed -> retrieved.map(executed::union).orElse(executed));
     }
 }

@@ -42,7 +42,7 @@ final class Risks {
 
     /** Warns that the replica will execute the new source's errant transactions. */
     static List<String> ofErrantSource(Instance replica, Instance source) {
-        Optional<GtidSet> executed = replica.gtid().executed();
+        Optional<GtidSet> executed = replica.executedGtids();
         return source
                 .gtid()
                 .errant()

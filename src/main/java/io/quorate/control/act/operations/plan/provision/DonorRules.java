@@ -58,7 +58,7 @@ public record DonorRules(Instance recipient, Instance source, PlanContext planCo
                 .map(reason -> Verdict.refused(reason.text()))
                 .findFirst()
                 .orElseGet(Verdict::allowed)
-                .and(() -> source.gtid().executed().isPresent()
+                .and(() -> source.executedGtids().isPresent()
                         ? Verdict.allowed()
                         : Verdict.unknown("the GTID set of " + source.key() + " is unknown"))
                 .and(() -> isSource ? Verdict.allowed() : hasDataOfSource(donor))
@@ -70,9 +70,9 @@ public record DonorRules(Instance recipient, Instance source, PlanContext planCo
             return Verdict.refused("it is not replicating from " + source.key());
         }
         Instance replica = donor.instance().orElse(null);
-        GtidSet onDonor = replica == null ? null : replica.gtid().executed().orElse(null);
-        GtidSet onSource = source.gtid().executed().orElse(null);
-        GtidSet onRecipient = recipient.gtid().executed().orElse(null);
+        GtidSet onDonor = replica == null ? null : replica.executedGtids().orElse(null);
+        GtidSet onSource = source.executedGtids().orElse(null);
+        GtidSet onRecipient = recipient.executedGtids().orElse(null);
         if (replica == null || onDonor == null || onSource == null || onRecipient == null) {
             return Verdict.unknown(
                     "its GTIDs cannot be compared with those of " + source.key() + " and " + recipient.key());

@@ -4,6 +4,7 @@ import io.quorate.base.text.ShellWord;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.copy.PendingCopy;
@@ -30,7 +31,7 @@ public final class InterruptedResetCheck {
 
     private static boolean lacksRetainedGtids(Member server, PendingCopy record) {
         return server.instance()
-                .flatMap(instance -> instance.gtid().executed())
+                .flatMap(Instance::executedGtids)
                 .filter(record::hasDonorsTransactions)
                 .isEmpty();
     }

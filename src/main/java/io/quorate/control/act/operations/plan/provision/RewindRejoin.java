@@ -69,11 +69,9 @@ record RewindRejoin(Rejoin rejoin) {
         Instance server = pair.rejoiningServer();
         return Checked.of(pair)
                 .check(servers -> RejoinChecks.checkNoReusedGtids(servers, context))
-                .plan(servers -> server.gtid()
-                        .executed()
+                .plan(servers -> server.executedGtids()
                         .flatMap(own -> pair.successor()
-                                .gtid()
-                                .executed()
+                                .executedGtids()
                                 .map(held -> UnreplicatedTransactions.commonPart(own, held)))
                         .map(common -> planWith(new RewindStep.UndoErrant(server.key()), common, pair, context))
                         .orElseGet(() -> rejoin.plan(context)));

@@ -34,8 +34,7 @@ public final class CommitRelease {
         BinlogCoordinates end = primary.binaryLog().coordinates();
         if (end.isEmpty()) {
             // The probe could not read the position, because the binary log is locked.
-            return primary.gtid()
-                    .executed()
+            return primary.executedGtids()
                     .filter(logged -> primary.version().isMariaDb())
                     .flatMap(logged -> channels.stream()
                             .flatMap(channel -> channel.retrievedGtids().stream())

@@ -135,7 +135,7 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
                 .flatMap(member -> member.record().get(WritableBeforeRestart.class))
                 .flatMap(WritableBeforeRestart::gtids)
                 .flatMap(before ->
-                        primary.gtid().executed().map(executed -> UnreplicatedTransactions.of(before, executed)))
+                        primary.executedGtids().map(executed -> UnreplicatedTransactions.of(before, executed)))
                 .filter(GtidSet::isEmpty)
                 .isPresent();
     }
@@ -149,7 +149,7 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
         boolean hasReplicaGtids = LostTransactions.receivedGtids(replica)
                 .filter(gtids -> !gtids.isEmpty())
                 .isPresent();
-        if (hasReplicaGtids && primary.gtid().executed().isEmpty()) {
+        if (hasReplicaGtids && primary.executedGtids().isEmpty()) {
             return Verdict.unknown(primary.key() + " reports no GTIDs, so it may have lost transactions that "
                     + replica.key() + " received");
         }
@@ -171,9 +171,9 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
      * but it may have used replica probes from before the crash, which do not show the last transactions.
      */
     private static boolean hasTransactionsLostByPrimary(Instance replica, Instance primary) {
-        Optional<GtidSet> executed = primary.gtid().executed();
+        Optional<GtidSet> executed = primary.executedGtids();
         return executed.isPresent()
-                && Stream.of(replica.gtid().executed(), replica.channel().flatMap(ReplicationChannel::retrievedGtids))
+                && Stream.of(replica.executedGtids(), replica.channel().flatMap(ReplicationChannel::retrievedGtids))
                         .flatMap(Optional::stream)
                         .map(receivedGtids -> transactionsWrittenBy(primary, receivedGtids))
                         .anyMatch(primaryWrites ->
@@ -187,7 +187,7 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
      * instead.
      */
     private static Optional<GtidSet> missingTransactionsOfEarlierPrimary(Instance replica, Instance primary) {
-        GtidSet executed = primary.gtid().executed().orElse(null);
+        GtidSet executed = primary.executedGtids().orElse(null);
         GtidSet receivedGtids = LostTransactions.receivedGtids(replica).orElse(null);
         GtidSet missing = OracleGtidSet.empty();
         if (executed instanceof OracleGtidSet primaryGtids && receivedGtids instanceof OracleGtidSet replicaGtids) {

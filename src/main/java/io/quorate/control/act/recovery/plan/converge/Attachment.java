@@ -110,10 +110,9 @@ final class Attachment {
     }
 
     private boolean lacksWritesOfServer(Instance target) {
-        return server.gtid()
-                .executed()
+        return server.executedGtids()
                 .map(executed -> UnreplicatedTransactions.writtenBy(executed, server.serverUuid(), server.serverId()))
-                .flatMap(own -> target.gtid().executed().map(held -> !held.contains(own)))
+                .flatMap(own -> target.executedGtids().map(held -> !held.contains(own)))
                 .orElse(false);
     }
 
@@ -173,12 +172,11 @@ final class Attachment {
         return primary.isReadOnly()
                 && !primary.isReplica()
                 && input.others().hasRestartedSinceRecovery(primary)
-                && server.gtid()
-                        .executed()
+                && server.executedGtids()
                         .filter(executed -> LostTransactions.missingAtStart(primary, executed)
                                 .isEmpty())
                         .flatMap(executed ->
-                                primary.gtid().executed().map(held -> UnreplicatedTransactions.of(executed, held)))
+                                primary.executedGtids().map(held -> UnreplicatedTransactions.of(executed, held)))
                         .filter(GtidSet::isEmpty)
                         .isPresent();
     }
@@ -189,8 +187,7 @@ final class Attachment {
 
     private boolean hasTakenNoWrites() {
         return server.semiSync().waitingCommits() == 0
-                && server.gtid()
-                        .executed()
+                && server.executedGtids()
                         .map(executed ->
                                 UnreplicatedTransactions.writtenBy(executed, server.serverUuid(), server.serverId()))
                         .filter(own -> own.isEmpty()
@@ -207,11 +204,9 @@ final class Attachment {
                 .flatMap(ServerIntent.Previous::errantGtids)
                 .map(GtidSet::parse)
                 .orElse(null);
-        GtidSet executed = server.gtid().executed().orElse(null);
-        GtidSet ofSource = input.others()
-                .probe(wanted)
-                .flatMap(source -> source.gtid().executed())
-                .orElse(null);
+        GtidSet executed = server.executedGtids().orElse(null);
+        GtidSet ofSource =
+                input.others().probe(wanted).flatMap(Instance::executedGtids).orElse(null);
         if (errant == null
                 || executed == null
                 || ofSource == null

@@ -98,8 +98,7 @@ public record ConvergenceInput(
 
     /** A commit that waits for semi-sync reaches the replicas before it is in its primary's executed GTIDs. */
     static Optional<GtidSet> missingOn(Instance holder, GtidSet transactions) {
-        return holder.gtid()
-                .executed()
+        return holder.executedGtids()
                 .map(transactions::subtract)
                 .map(missing -> holder.semiSync().waitingCommits() == 0
                         ? missing

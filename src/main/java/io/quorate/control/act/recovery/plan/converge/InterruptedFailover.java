@@ -67,7 +67,7 @@ public record InterruptedFailover(
 
     /** The interrupted attempt may have been rolling back. Its candidate has no source, and cannot get the primary's new commits. */
     private boolean isOvertaken(Instance candidate) {
-        GtidSet executed = candidate.gtid().executed().orElse(null);
+        GtidSet executed = candidate.executedGtids().orElse(null);
         if (executed == null || !candidate.isReadOnly() || !mayPrimaryCommit || cluster.isPrimaryReplaced()) {
             return false;
         }
@@ -79,7 +79,7 @@ public record InterruptedFailover(
     /** The old primary's transactions, if this server shows that it takes writes. A replica can if the leader cannot reach the primary. */
     private Optional<GtidSet> commitsOfRunningPrimary(Instance server) {
         if (server.key().equals(cluster.primary())) {
-            return server.gtid().executed().filter(_ -> !server.isReadOnly() && !server.isReplica());
+            return server.executedGtids().filter(_ -> !server.isReadOnly() && !server.isReplica());
         }
         return server.channel()
                 .filter(channel -> channel.source().equals(cluster.primary())
@@ -126,7 +126,7 @@ public record InterruptedFailover(
         return promotion.recovery().kind() == RecoveryKind.PRIMARY
                 && !mayPrimaryBeRunning
                 && !cluster.isPrimaryReplaced()
-                && holdsOnlyRequired(candidate.gtid().executed());
+                && holdsOnlyRequired(candidate.executedGtids());
     }
 
     /** Whether a server with these transactions is known to hold no write of the candidate. */

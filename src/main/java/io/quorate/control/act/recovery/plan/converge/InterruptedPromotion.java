@@ -43,7 +43,7 @@ public record InterruptedPromotion(
         return new InterruptedPromotion(
                 takeover,
                 probed,
-                probed.member(target).filter(Member::isLastCheckValid).flatMap(Member::instance),
+                probed.reachableInstance(target),
                 () -> probed.members().stream()
                         .filter(member ->
                                 member.isLastCheckValid() && !member.key().equals(target))
@@ -108,14 +108,14 @@ public record InterruptedPromotion(
 
     /** Without a restart, a read-only candidate's extra transactions are errant or come from another channel. */
     private boolean isCandidateAheadOf(Instance oldPrimary) {
-        GtidSet before = oldPrimary.gtid().executed().orElse(null);
-        GtidSet after = probe.flatMap(server -> server.gtid().executed()).orElse(null);
+        GtidSet before = oldPrimary.executedGtids().orElse(null);
+        GtidSet after = probe.flatMap(Instance::executedGtids).orElse(null);
         return hasRestarted && before != null && after != null && after.contains(before) && !before.contains(after);
     }
 
     /** The candidate's replicas may hold writes that the candidate has lost in its restart. */
     private boolean isCandidatesReplicaAheadOf(Instance oldPrimary) {
-        GtidSet before = oldPrimary.gtid().executed().orElse(null);
+        GtidSet before = oldPrimary.executedGtids().orElse(null);
         Instance server = probe.orElse(null);
         return hasRestarted
                 && before != null
@@ -136,8 +136,8 @@ public record InterruptedPromotion(
     }
 
     private Verdict checkNoLoss(Instance server, Instance other) {
-        GtidSet committed = other.gtid().executed().orElse(null);
-        GtidSet executed = server.gtid().executed().orElse(null);
+        GtidSet committed = other.executedGtids().orElse(null);
+        GtidSet executed = server.executedGtids().orElse(null);
         if (!other.key().equals(oldPrimary()) || committed == null || executed == null) {
             return WritabilityAdjustment.checkNoLoss(
                     server, other, other.channels().size() > 1);
@@ -164,7 +164,7 @@ public record InterruptedPromotion(
         return received != null
                 && others.get().stream()
                         .filter(other -> servers.contains(other.key()) && !followsCandidate(other))
-                        .flatMap(other -> other.gtid().executed().stream())
+                        .flatMap(other -> other.executedGtids().stream())
                         .anyMatch(executed ->
                                 UnreplicatedTransactions.of(received, executed).isEmpty());
     }

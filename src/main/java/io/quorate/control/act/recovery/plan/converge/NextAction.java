@@ -2,7 +2,6 @@ package io.quorate.control.act.recovery.plan.converge;
 
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
@@ -28,9 +27,9 @@ public sealed interface NextAction {
         static Run of(List<Step> steps, boolean isLast) {
             InstanceKey key = steps.get(0).key();
             return new Run(
-                    Plan.of(Stage.of(
+                    Plan.of(
                             "Bring " + key + " to its intended state",
-                            new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps))),
+                            new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps)),
                     isLast);
         }
 

@@ -129,7 +129,7 @@ public final class PrimaryWrites {
         if (!hasAllOf(candidate, oldPrimary) && !lacksOnlyUnacknowledged(candidate, oldPrimary)) {
             return new Wait(describeLack(candidate, oldPrimary));
         }
-        if (hasAll(oldPrimary, candidate.gtid().executed())) {
+        if (hasAll(oldPrimary, candidate.executedGtids())) {
             return new Wait(candidate.key() + " has taken no writes");
         }
         return new Resume(failover);
@@ -174,8 +174,7 @@ public final class PrimaryWrites {
                         !server.isReplica() && server.gtid().binlogStart().isPresent())
                 .filter(server ->
                         !planContext.member(primary).orElseThrow().record().has(ReusedGtids.class))
-                .filter(server -> server.gtid()
-                        .executed()
+                .filter(server -> server.executedGtids()
                         .filter(executed -> LostTransactions.missingAtStart(server, executed)
                                 .isEmpty())
                         .isPresent());
@@ -234,14 +233,13 @@ public final class PrimaryWrites {
     /** A takeover's target can take writes that look errant. */
     private boolean hasOnlyOlderErrantGtids(Instance candidate, Instance oldPrimary) {
         GtidSet errant = intent.olderErrantGtids().get(candidate.key());
-        GtidSet executed = candidate.gtid().executed().orElse(null);
+        GtidSet executed = candidate.executedGtids().orElse(null);
         return errant != null
                 && executed != null
                 && !intent.mayWriteWithSource()
                 && (candidate.version().isMariaDb() || candidate.gtid().supportsOracleGtid())
                 && oldPrimary
-                        .gtid()
-                        .executed()
+                        .executedGtids()
                         .filter(ofPrimary -> UnreplicatedTransactions.of(executed, ofPrimary.union(errant))
                                 .isEmpty())
                         .isPresent();
@@ -287,7 +285,7 @@ public final class PrimaryWrites {
     /** False without GTIDs. */
     private static boolean hasAllOf(Instance server, Instance other) {
         return (other.version().isMariaDb() || other.gtid().supportsOracleGtid())
-                && hasAll(server, other.gtid().executed());
+                && hasAll(server, other.executedGtids());
     }
 
     private static String describeLack(Instance server, Instance other) {
@@ -295,8 +293,7 @@ public final class PrimaryWrites {
     }
 
     private static boolean hasAll(Instance server, Optional<GtidSet> transactions) {
-        return server.gtid()
-                .executed()
+        return server.executedGtids()
                 .flatMap(executed -> transactions.map(wanted -> UnreplicatedTransactions.of(wanted, executed)))
                 .filter(GtidSet::isEmpty)
                 .isPresent();

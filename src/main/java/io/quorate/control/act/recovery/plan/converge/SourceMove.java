@@ -143,7 +143,7 @@ final class SourceMove {
                 .flatMap(required -> LostTransactions.receivedGtids(input.server())
                         .filter(required.set()::contains)
                         .flatMap(received ->
-                                input.server().gtid().executed().filter(executed -> executed.contains(received))))
+                                input.server().executedGtids().filter(executed -> executed.contains(received))))
                 .isPresent();
         if (!input.isInRecovery()
                 || !entry.isOfFailover()
@@ -163,9 +163,7 @@ final class SourceMove {
      * first applies the old primary's transactions, because the target may never send them.
      */
     private NextAction moveBelowUnreachableTarget() {
-        Optional<GtidSet> executed = input.others()
-                .probe(channel.source())
-                .flatMap(source -> source.gtid().executed());
+        Optional<GtidSet> executed = input.others().probe(channel.source()).flatMap(Instance::executedGtids);
         if (executed.isEmpty() || !channel.usesGtid() || !entry.threads().equals(ServerIntent.Threads.BOTH)) {
             return threads.before(new Wait(wanted + " is unreachable"));
         }
@@ -202,7 +200,7 @@ final class SourceMove {
         if (!channel.usesGtid()) {
             return Optional.empty();
         }
-        Verdict verdict = PurgedGtidCheck.mayCatchUp(key, input.server().gtid().executed(), target);
+        Verdict verdict = PurgedGtidCheck.mayCatchUp(key, input.server().executedGtids(), target);
         if (!(verdict instanceof Verdict.Refused(String reason))) {
             return verdict.objection().map(Wait::new);
         }
@@ -313,7 +311,7 @@ final class SourceMove {
         // On a multi-source MariaDB replica two clusters can share a GTID domain, which makes the position ambiguous.
         if (ClusterScope.isMultiSource(replica.instance())
                 && replica.instance().version().isMariaDb()
-                && replica.instance().gtid().executed().isEmpty()) {
+                && replica.instance().executedGtids().isEmpty()) {
             return List.of();
         }
         Step stop = stop(Step.Threads.BOTH);

@@ -28,8 +28,8 @@ record UnacknowledgedCommits(PlanContext planContext, Instant since) {
         Member member = planContext.member(server.key()).orElseThrow();
         Acknowledgers record =
                 Acknowledgers.of(member).filter(Acknowledgers::isGuaranteed).orElse(null);
-        GtidSet kept = survivor.gtid().executed().orElse(null);
-        GtidSet executed = server.gtid().executed().orElse(null);
+        GtidSet kept = survivor.executedGtids().orElse(null);
+        GtidSet executed = server.executedGtids().orElse(null);
         if (record == null || kept == null || executed == null) {
             return false;
         }

@@ -263,9 +263,8 @@ public final class AcknowledgerQuorum {
                 .findFirst()
                 .map(candidate -> isCovered(candidate, catchUp) && wasCoveredBeforeFreeze(candidate, catchUp))
                 .orElseGet(() -> failure.topology()
-                        .member(key)
-                        .flatMap(Member::instance)
-                        .flatMap(server -> server.gtid().executed())
+                        .instance(key)
+                        .flatMap(Instance::executedGtids)
                         .filter(executed -> reaches(catchUp, new ReplicationProgress.Transactions(executed)))
                         .isPresent());
         return isCovered

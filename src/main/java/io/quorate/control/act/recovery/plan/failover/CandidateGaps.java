@@ -72,7 +72,7 @@ final class CandidateGaps {
                 .flatMap(member -> member.instance().stream())
                 .filter(replica ->
                         !replica.gtid().hasErrant() && replica.channels().size() == 1)
-                .flatMap(replica -> replica.gtid().executed().stream());
+                .flatMap(replica -> replica.executedGtids().stream());
         return Stream.concat(candidateGtids, indirectReplicaGtids)
                 .filter(MariaDbGtidSet.class::isInstance)
                 .reduce(MariaDbGtidSet.empty(), GtidSet::union);

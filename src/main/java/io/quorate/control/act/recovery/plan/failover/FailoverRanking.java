@@ -62,8 +62,8 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
         InstanceKey best = selection.winner().candidate().key();
         return new Result(
                 Stream.concat(Stream.of(best), rankedKeys).distinct().toList(),
-                topology.member(best).flatMap(Member::instance),
-                topology.member(selection.mostAdvanced().key()).flatMap(Member::instance));
+                topology.instance(best),
+                topology.instance(selection.mostAdvanced().key()));
     }
 
     /**

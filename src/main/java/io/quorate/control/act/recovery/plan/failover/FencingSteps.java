@@ -10,7 +10,6 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,18 +38,16 @@ public record FencingSteps(RecoveryPolicy policy, PrimaryFailure failure) {
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
         failure.topology()
-                .member(server)
-                .flatMap(Member::instance)
+                .instance(server)
                 .filter(oldPrimary -> policy.promotion().movesScheduledEvents())
                 .flatMap(EventHandover::disableEventsStep)
                 .ifPresent(steps::add);
-        return Plan.of(Stage.of("Try to fence " + server, new ServerSteps(server, FailurePolicy.REPORT_ONLY, steps)));
+        return Plan.of("Try to fence " + server, new ServerSteps(server, FailurePolicy.REPORT_ONLY, steps));
     }
 
     private boolean isSemiSyncSource(InstanceKey server) {
         return failure.topology()
-                .member(server)
-                .flatMap(Member::instance)
+                .instance(server)
                 .filter(instance -> instance.semiSync().sourceEnabled())
                 .isPresent();
     }
@@ -88,9 +85,9 @@ public record FencingSteps(RecoveryPolicy policy, PrimaryFailure failure) {
         InstanceKey key = failure.failed();
         List<Step> steps = new ArrayList<>(List.of(firstSteps));
         steps.add(new Step.SetReadOnly(key, /* readOnly= */ true, /* superReadOnly= */ true, timeout, isForced));
-        return Plan.of(Stage.of(
+        return Plan.of(
                 "Try to set " + key + " read-only",
-                ServerSteps.of(key, FailurePolicy.REPORT_ONLY, steps.toArray(Step[]::new))));
+                ServerSteps.of(key, FailurePolicy.REPORT_ONLY, steps.toArray(Step[]::new)));
     }
 
     /**
@@ -98,12 +95,12 @@ public record FencingSteps(RecoveryPolicy policy, PrimaryFailure failure) {
      * client gets a reply to a write.
      */
     public Plan enableOfflineMode() {
-        return Plan.of(Stage.of(
+        return Plan.of(
                 "Enable offline_mode on " + failure.failed(),
                 ServerSteps.of(
                         failure.failed(),
                         FailurePolicy.REPORT_ONLY,
-                        new SettingStep.SetOfflineMode(failure.failed(), true))));
+                        new SettingStep.SetOfflineMode(failure.failed(), true)));
     }
 
     /** Undoes {@link #setReadOnly()} and {@link #enableOfflineMode}. Each part runs even if the other fails. */

@@ -45,10 +45,7 @@ public record LastWrites(
 
     private static LastWrites of(Instance primary, Instant readAt) {
         return new LastWrites(
-                primary.gtid().executed(),
-                Optional.of(primary.binaryLog().coordinates()),
-                readAt,
-                /* isFinal= */ false);
+                primary.executedGtids(), Optional.of(primary.binaryLog().coordinates()), readAt, /* isFinal= */ false);
     }
 
     /**

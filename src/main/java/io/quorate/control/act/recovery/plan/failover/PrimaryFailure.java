@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The input of a failover plan.
@@ -77,52 +78,19 @@ public record PrimaryFailure(
     }
 
     public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
-        return new PrimaryFailure(
-                topology,
-                failed,
-                designatedSuccessor,
-                reprobedPositions,
-                Set.copyOf(replicas),
-                otherCoPrimary,
-                finalWrites,
-                takeovers,
-                required,
-                silencedReplicas,
-                resetCandidates);
+        return edited(draft -> draft.stoppedByRecovery = Set.copyOf(replicas));
     }
 
     /** @param recoveries the whole recovery history */
     public PrimaryFailure withRecentTakeovers(
             List<RecoveryRecord> recoveries, Map<InstanceKey, ServerStatus> statuses) {
-        return new PrimaryFailure(
-                topology,
-                failed,
-                designatedSuccessor,
-                reprobedPositions,
-                stoppedByRecovery,
-                otherCoPrimary,
-                finalWrites,
-                RecentTakeovers.of(topology, failedMember(), recoveries, statuses),
-                required,
-                silencedReplicas,
-                resetCandidates);
+        return edited(draft -> draft.takeovers = RecentTakeovers.of(topology, failedMember(), recoveries, statuses));
     }
 
     public PrimaryFailure withSilenced(InstanceKey replica) {
         Set<InstanceKey> replicas = new HashSet<>(silencedReplicas);
         replicas.add(replica);
-        return new PrimaryFailure(
-                topology,
-                failed,
-                designatedSuccessor,
-                reprobedPositions,
-                stoppedByRecovery,
-                otherCoPrimary,
-                finalWrites,
-                takeovers,
-                required,
-                replicas,
-                resetCandidates);
+        return edited(draft -> draft.silencedReplicas = replicas);
     }
 
     /**
@@ -148,48 +116,15 @@ public record PrimaryFailure(
     }
 
     public PrimaryFailure withResetCandidate(InstanceKey candidate, GtidSet received) {
-        return new PrimaryFailure(
-                topology,
-                failed,
-                designatedSuccessor,
-                reprobedPositions,
-                stoppedByRecovery,
-                otherCoPrimary,
-                finalWrites,
-                takeovers,
-                required,
-                silencedReplicas,
-                Map.of(candidate, received));
+        return edited(draft -> draft.resetCandidates = Map.of(candidate, received));
     }
 
     public PrimaryFailure withTopology(Topology newTopology) {
-        return new PrimaryFailure(
-                newTopology,
-                failed,
-                designatedSuccessor,
-                reprobedPositions,
-                stoppedByRecovery,
-                otherCoPrimary,
-                finalWrites,
-                takeovers,
-                required,
-                silencedReplicas,
-                resetCandidates);
+        return edited(draft -> draft.topology = newTopology);
     }
 
     public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
-        return new PrimaryFailure(
-                topology,
-                failed,
-                designatedSuccessor,
-                positions,
-                stoppedByRecovery,
-                otherCoPrimary,
-                finalWrites,
-                takeovers,
-                required,
-                silencedReplicas,
-                resetCandidates);
+        return edited(draft -> draft.reprobedPositions = positions);
     }
 
     /**
@@ -205,36 +140,14 @@ public record PrimaryFailure(
 
     /** Adds what was read from the primary after it was set read-only. */
     public PrimaryFailure withLastWrites(LastWrites lastWrites) {
-        return new PrimaryFailure(
-                topology,
-                failed,
-                designatedSuccessor,
-                reprobedPositions,
-                stoppedByRecovery,
-                otherCoPrimary,
-                Optional.of(lastWrites),
-                takeovers,
-                required,
-                silencedReplicas,
-                resetCandidates);
+        return edited(draft -> draft.finalWrites = Optional.of(lastWrites));
     }
 
     /** Adds what the cluster's intent requires. The planner judges the transactions of the last probe by other rules. */
     public PrimaryFailure withRequired(Optional<RequiredGtids> stored) {
         Optional<GtidSet> unprobed = stored.flatMap(
                 gtids -> failedMember().instance().map(gtids::missingOn).orElseGet(() -> Optional.of(gtids.set())));
-        return new PrimaryFailure(
-                topology,
-                failed,
-                designatedSuccessor,
-                reprobedPositions,
-                stoppedByRecovery,
-                otherCoPrimary,
-                finalWrites,
-                takeovers,
-                unprobed,
-                silencedReplicas,
-                resetCandidates);
+        return edited(draft -> draft.required = unprobed);
     }
 
     /**
@@ -257,27 +170,17 @@ public record PrimaryFailure(
         boolean mustTakeOver = policy.otherFailures().mustPromoteOtherCoPrimary() || isWritable;
         Optional<InstanceKey> key = coPrimaryMember.map(Member::key);
         Optional<InstanceKey> requiredSuccessor = designatedSuccessor.or(() -> mustTakeOver ? key : Optional.empty());
-        return new PrimaryFailure(
-                topology,
-                failed,
-                requiredSuccessor,
-                reprobedPositions,
-                stoppedByRecovery,
-                key,
-                finalWrites,
-                takeovers,
-                required,
-                silencedReplicas,
-                resetCandidates);
+        return edited(draft -> {
+            draft.designatedSuccessor = requiredSuccessor;
+            draft.otherCoPrimary = key;
+        });
     }
 
     /** The other co-primary, if it is writable and a different server is to be promoted. */
     Optional<InstanceKey> writableOtherCoPrimary() {
         return otherCoPrimary
                 .filter(key -> designatedSuccessor.isPresent() && !designatedSuccessor.equals(otherCoPrimary))
-                .filter(key -> topology.member(key)
-                        .filter(Member::isLastCheckValid)
-                        .flatMap(Member::instance)
+                .filter(key -> topology.reachableInstance(key)
                         .filter(instance -> !instance.isReadOnly())
                         .isPresent());
     }
@@ -348,10 +251,7 @@ public record PrimaryFailure(
     }
 
     private boolean isBinlogServer(InstanceKey key) {
-        return topology.member(key)
-                .flatMap(Member::instance)
-                .map(Instance::isBinlogServer)
-                .orElse(false);
+        return topology.instance(key).map(Instance::isBinlogServer).orElse(false);
     }
 
     /** Whether every reachable replica was probed after the failure, and none was connected to its source. */
@@ -404,5 +304,36 @@ public record PrimaryFailure(
                 .filter(currentChannel -> currentChannel.ioThread().isRunning()
                         && currentChannel.source().equals(failed))
                 .isPresent();
+    }
+
+    private PrimaryFailure edited(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
+        return new PrimaryFailure(
+                draft.topology,
+                draft.failed,
+                draft.designatedSuccessor,
+                draft.reprobedPositions,
+                draft.stoppedByRecovery,
+                draft.otherCoPrimary,
+                draft.finalWrites,
+                draft.takeovers,
+                draft.required,
+                draft.silencedReplicas,
+                draft.resetCandidates);
+    }
+
+    private final class Draft {
+        Topology topology = PrimaryFailure.this.topology;
+        InstanceKey failed = PrimaryFailure.this.failed;
+        Optional<InstanceKey> designatedSuccessor = PrimaryFailure.this.designatedSuccessor;
+        Map<InstanceKey, ReplicaPosition> reprobedPositions = PrimaryFailure.this.reprobedPositions;
+        Set<InstanceKey> stoppedByRecovery = PrimaryFailure.this.stoppedByRecovery;
+        Optional<InstanceKey> otherCoPrimary = PrimaryFailure.this.otherCoPrimary;
+        Optional<LastWrites> finalWrites = PrimaryFailure.this.finalWrites;
+        RecentTakeovers takeovers = PrimaryFailure.this.takeovers;
+        Optional<GtidSet> required = PrimaryFailure.this.required;
+        Set<InstanceKey> silencedReplicas = PrimaryFailure.this.silencedReplicas;
+        Map<InstanceKey, GtidSet> resetCandidates = PrimaryFailure.this.resetCandidates;
     }
 }

@@ -125,6 +125,6 @@ public final class ProbeSkew {
     }
 
     private static Optional<GtidSet> executedGtids(Member member) {
-        return member.instance().flatMap(instance -> instance.gtid().executed());
+        return member.instance().flatMap(Instance::executedGtids);
     }
 }

@@ -21,7 +21,7 @@ final class ReplicaErrantGtids {
 
     static Optional<GtidSet> of(Instance replica, Optional<GtidSet> executed, Optional<Instance> primary) {
         Optional<GtidSet> knownErrantGtids = replica.gtid().errant();
-        Optional<GtidSet> primaryGtids = primary.flatMap(p -> p.gtid().executed());
+        Optional<GtidSet> primaryGtids = primary.flatMap(Instance::executedGtids);
         if (executed.isEmpty() || primaryGtids.isEmpty()) {
             return knownErrantGtids;
         }

@@ -145,8 +145,7 @@ record ReplacedServerCheck(
     }
 
     private boolean isWritable(InstanceKey server) {
-        return topology.member(server)
-                .flatMap(Member::instance)
+        return topology.instance(server)
                 .filter(instance -> !instance.isReadOnly())
                 .isPresent();
     }

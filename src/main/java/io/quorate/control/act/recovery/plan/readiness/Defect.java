@@ -5,7 +5,6 @@ import io.quorate.control.act.recovery.plan.CandidateVerdict;
 import io.quorate.control.diagnose.analysis.Severity;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.health.Condition;
 import io.quorate.model.health.ServerVerdict;
@@ -18,9 +17,7 @@ public record Defect(String sentence, String remedy) {
 
     public static Optional<Defect> of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primaryForecast) {
         Topology topology = snapshot.topology();
-        return topology.member(primaryForecast.server())
-                .filter(Member::isLastCheckValid)
-                .flatMap(Member::instance)
+        return topology.reachableInstance(primaryForecast.server())
                 .flatMap(primary -> ofCriticalDiagnosis(primary, snapshot)
                         .or(() -> ofPrimary(primary))
                         .or(() -> LoginDefects.ofNodes(topology, snapshot.now()))
@@ -63,8 +60,7 @@ public record Defect(String sentence, String remedy) {
     private static Optional<Defect> ofSuccessor(
             InstanceKey successor, SuccessorForecast successorForecast, ReadinessEvaluator.ClusterSnapshot snapshot) {
         return snapshot.topology()
-                .member(successor)
-                .flatMap(Member::instance)
+                .instance(successor)
                 .flatMap(server ->
                         ofClientRejection(server, successor + " would be promoted, but clients could not write to it"))
                 .or(() -> LoginDefects.ofReplicas(successor, snapshot.topology()))

@@ -4,7 +4,6 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LoginObstacles;
 import io.quorate.model.LoginVerdict;
-import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import java.time.Instant;
@@ -30,7 +29,7 @@ final class LoginDefects {
     }
 
     static Optional<Defect> ofReplicas(InstanceKey successor, Topology topology) {
-        Optional<Instance> server = topology.member(successor).flatMap(Member::instance);
+        Optional<Instance> server = topology.instance(successor);
         LoginObstacles obstacles = server.flatMap(
                         instance -> instance.impairments().loginObstacles())
                 .orElse(null);

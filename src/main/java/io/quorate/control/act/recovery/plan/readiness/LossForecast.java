@@ -125,7 +125,7 @@ record LossForecast(MaxLoss maxLoss, String sentence) {
     private static List<String> unprotectedChanges(
             Topology topology, ReadinessForecast primaryForecast, List<Instance> acknowledgingReplicas) {
         List<String> changes = new ArrayList<>();
-        topology.member(primaryForecast.server()).flatMap(Member::instance).ifPresent(server -> {
+        topology.instance(primaryForecast.server()).ifPresent(server -> {
             if (!server.binaryLog().isEnabled()) {
                 changes.add("all changes, because " + server.key() + " has no binary log");
             } else if (!server.binaryLog().filter().isEmpty()) {

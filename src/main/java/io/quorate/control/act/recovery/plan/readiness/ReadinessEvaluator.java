@@ -73,17 +73,7 @@ public final class ReadinessEvaluator {
             Optional<String> hookProblem,
             boolean hasLagQuery,
             IsolationFencing isolation,
-            RewindForecast.Inputs rewind) {
-
-        public Rules(
-                RecoveryPolicy policy,
-                AnalysisSettings analysis,
-                Optional<String> hookProblem,
-                boolean hasLagQuery,
-                IsolationFencing isolation) {
-            this(policy, analysis, hookProblem, hasLagQuery, isolation, RewindForecast.Inputs.NONE);
-        }
-    }
+            RewindForecast.Inputs rewind) {}
 
     /**
      * The current state of the cluster and of the Quorate nodes.
@@ -312,8 +302,7 @@ public final class ReadinessEvaluator {
             return Check.unknown(Gate.KIND, outcome, "");
         }
         int otherMembers = snapshot.topology()
-                .member(diagnosis.key())
-                .flatMap(Member::instance)
+                .instance(diagnosis.key())
                 .flatMap(Instance::group)
                 .map(group -> group.members().size())
                 .orElse(0);
@@ -469,7 +458,7 @@ public final class ReadinessEvaluator {
         if (successor.isEmpty()) {
             return Check.notReached(Gate.PRIVILEGES, NO_RECOVERY_REASON);
         }
-        List<String> missingPrivileges = snapshot.topology().member(successor.get()).flatMap(Member::instance).stream()
+        List<String> missingPrivileges = snapshot.topology().instance(successor.get()).stream()
                 .flatMap(instance -> instance.impairments().missingPrivileges().stream())
                 .filter(privilege -> Privileges.isRequired(
                         privilege, rules.policy().promotion().appliesMySqlPromotion()))

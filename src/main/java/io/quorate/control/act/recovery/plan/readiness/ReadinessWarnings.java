@@ -82,8 +82,7 @@ final class ReadinessWarnings {
 
     /** False if the setting is unknown. */
     private boolean appliesSerially(InstanceKey replica) {
-        return topology.member(replica)
-                .flatMap(Member::instance)
+        return topology.instance(replica)
                 .flatMap(server -> server.settings().value("replica_parallel_workers"))
                 .filter(workers -> workers.equals("0") || workers.equals("1"))
                 .isPresent();
@@ -207,8 +206,7 @@ final class ReadinessWarnings {
                 .successor()
                 .flatMap(topology::member)
                 .flatMap(Member::instance);
-        topology.member(readinessForecast.server())
-                .flatMap(Member::instance)
+        topology.instance(readinessForecast.server())
                 .flatMap(oldPrimary -> successor.map(newPrimary -> new EventHandover(
                         oldPrimary, newPrimary, promotion.movesScheduledEvents() && promotion.appliesMySqlPromotion())))
                 .flatMap(EventHandover::warning)
@@ -278,10 +276,7 @@ final class ReadinessWarnings {
     }
 
     private SemiSync semiSync(InstanceKey key) {
-        return topology.member(key)
-                .flatMap(Member::instance)
-                .map(Instance::semiSync)
-                .orElse(SemiSync.NONE);
+        return topology.instance(key).map(Instance::semiSync).orElse(SemiSync.NONE);
     }
 
     private void checkBinaryLogs(InstanceKey primary) {

@@ -68,10 +68,8 @@ final class SuccessorCheck {
     }
 
     private static boolean wouldBlockCommits(RecoveryPlan plan, Topology topology) {
-        SemiSync successorSemiSync = topology.member(plan.successor())
-                .flatMap(Member::instance)
-                .map(Instance::semiSync)
-                .orElse(SemiSync.NONE);
+        SemiSync successorSemiSync =
+                topology.instance(plan.successor()).map(Instance::semiSync).orElse(SemiSync.NONE);
         long acknowledgingCount = Stream.concat(
                         plan.repointing().servers().stream().flatMap(key -> topology.member(key).stream()),
                         topology.replicasOf(plan.successor()).stream())

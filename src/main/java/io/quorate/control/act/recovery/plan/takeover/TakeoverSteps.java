@@ -7,7 +7,6 @@ import io.quorate.control.act.operations.plan.Position;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.control.act.operations.plan.SettingStep;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.Step.SetSemiSync.Side;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
@@ -109,8 +108,7 @@ public final class TakeoverSteps {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, true));
         }
         steps.add(new Step.SetReadOnly(target.key(), false, false, MAKE_WRITABLE_TIMEOUT));
-        return Plan.of(Stage.of(
-                "Make " + target.key() + " writable", new ServerSteps(target.key(), FailurePolicy.ABORT, steps)));
+        return Plan.of("Make " + target.key() + " writable", new ServerSteps(target.key(), FailurePolicy.ABORT, steps));
     }
 
     private Step configureSemiSync(SemiSyncSettings settings) {
@@ -129,12 +127,12 @@ public final class TakeoverSteps {
     Plan restoreWrites() {
         return primary.isReadOnly()
                 ? Plan.EMPTY
-                : Plan.of(Stage.of(
+                : Plan.of(
                         "Make " + primary.key() + " writable again",
                         ServerSteps.of(
                                 primary.key(),
                                 FailurePolicy.REPORT_ONLY,
-                                new Step.SetReadOnly(primary.key(), false, false, MAKE_WRITABLE_TIMEOUT))));
+                                new Step.SetReadOnly(primary.key(), false, false, MAKE_WRITABLE_TIMEOUT)));
     }
 
     Plan restoreTarget() {
@@ -146,9 +144,9 @@ public final class TakeoverSteps {
         if (roleHandover.semiSyncSettings().isPresent()) {
             steps.add(configureSemiSync(SemiSyncSettings.of(target.semiSync())));
         }
-        return Plan.of(Stage.of(
+        return Plan.of(
                 "Restore replication on " + target.key(),
-                new ServerSteps(target.key(), FailurePolicy.REPORT_ONLY, steps)));
+                new ServerSteps(target.key(), FailurePolicy.REPORT_ONLY, steps));
     }
 
     Plan stopTargetReplication() {
@@ -165,13 +163,13 @@ public final class TakeoverSteps {
     Plan copyReplicationAccount() {
 
         InstanceKey key = primary.key();
-        return Plan.of(Stage.of(
+        return Plan.of(
                 "Prepare " + key + " to replicate",
                 ServerSteps.of(
                         key,
                         FailurePolicy.REPORT_ONLY,
                         new Step.StopReplication(key, targetChannel.name(), Step.Threads.BOTH),
-                        new Step.CopyAccount(key, targetChannel.name(), target.key(), targetChannel.name()))));
+                        new Step.CopyAccount(key, targetChannel.name(), target.key(), targetChannel.name())));
     }
 
     Plan saveAccount() {
@@ -190,12 +188,12 @@ public final class TakeoverSteps {
      * Resets the target's replication, which also deletes its stored replication account. A failure is only reported.
      */
     Plan resetTargetReplication() {
-        return Plan.of(Stage.of(
+        return Plan.of(
                 "Reset replication on " + target.key(),
                 ServerSteps.of(
                         target.key(),
                         FailurePolicy.REPORT_ONLY,
-                        new Step.ResetReplication(target.key(), targetChannel.name()))));
+                        new Step.ResetReplication(target.key(), targetChannel.name())));
     }
 
     Plan attachOldPrimary(Optional<BinlogCoordinates> startPosition, boolean startsReplication) {
@@ -228,9 +226,9 @@ public final class TakeoverSteps {
                     new Step.AwaitReplicating(key, channel, policy.operations().replicaTimeout()));
         }
         return withStoppableStarts(
-                Plan.of(Stage.of(
+                Plan.of(
                         "Place " + key + " below " + target.key(),
-                        new ServerSteps(key, FailurePolicy.REPORT_ONLY, steps))),
+                        new ServerSteps(key, FailurePolicy.REPORT_ONLY, steps)),
                 target);
     }
 
@@ -270,10 +268,10 @@ public final class TakeoverSteps {
     }
 
     private static Plan bestEffortPlan(String purpose, InstanceKey key, Step... steps) {
-        return Plan.of(Stage.of(purpose, ServerSteps.of(key, FailurePolicy.REPORT_ONLY, steps)));
+        return Plan.of(purpose, ServerSteps.of(key, FailurePolicy.REPORT_ONLY, steps));
     }
 
     private static Plan requiredPlan(String purpose, InstanceKey key, Step... steps) {
-        return Plan.of(Stage.of(purpose, ServerSteps.of(key, FailurePolicy.ABORT, steps)));
+        return Plan.of(purpose, ServerSteps.of(key, FailurePolicy.ABORT, steps));
     }
 }

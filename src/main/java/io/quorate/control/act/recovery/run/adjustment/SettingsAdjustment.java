@@ -3,7 +3,6 @@ package io.quorate.control.act.recovery.run.adjustment;
 import io.quorate.control.act.gate.Readings;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.run.Procedure;
@@ -13,7 +12,6 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.Verdict;
@@ -38,12 +36,12 @@ public final class SettingsAdjustment implements Procedure {
     public SettingsAdjustment(RecoveryContext context, Adjustment adjustment) {
         this.context = context;
         this.adjustment = adjustment;
-        this.primary = context.request().failure().key();
+        this.primary = context.failedServer();
     }
 
     @Override
     public Optional<RecoveryRecord.Result> refusal() {
-        return plan(context.request().topology())
+        return plan(context.topology())
                 .fold(ready -> Optional.empty(), refusal -> Optional.of(failed(refusal.message())));
     }
 
@@ -68,7 +66,7 @@ public final class SettingsAdjustment implements Procedure {
      * the primary lacks.
      */
     private Topology probe() {
-        Topology knownTopology = context.request().topology();
+        Topology knownTopology = context.topology();
         List<InstanceKey> replicas = Stream.concat(
                         adjustment.serversToProbe(knownTopology).stream(), unseenAcknowledgers(knownTopology))
                 .filter(key -> !key.equals(primary))
@@ -88,10 +86,7 @@ public final class SettingsAdjustment implements Procedure {
     }
 
     private PlanningResult plan(Topology topology) {
-        return adjustment.plan(new PlanContext(
-                topology,
-                context.policy().otherFailures().operationPolicy(),
-                context.tasks().instant()));
+        return adjustment.plan(context.planContext(topology));
     }
 
     private ProcedureResult apply(Plan plan, Topology probedTopology) {
@@ -104,7 +99,7 @@ public final class SettingsAdjustment implements Procedure {
         if (!report.ranToCompletion()) {
             return unsuccessful("some steps failed; " + primary + " may be unchanged");
         }
-        Optional<Instance> server = probedTopology.member(primary).flatMap(Member::instance);
+        Optional<Instance> server = probedTopology.instance(primary);
         return new ProcedureResult(
                 progress.successResult(
                         primary,

@@ -309,7 +309,7 @@ final class RecoveryLifecycle {
         }
         Deadline deadline = tasks.deadline(FAILOVER_START_TIMEOUT);
         while (!deadline.isExpired()) {
-            if (services.log().state().recoveries().involving(request.failure().key()).stream()
+            if (services.state().recoveries().involving(request.failure().key()).stream()
                     .anyMatch(later -> ClaimPriority.of(later.kind()) == ClaimPriority.FAILOVER
                             && !later.startedAt().isBefore(context.startedAt()))) {
                 context.record(

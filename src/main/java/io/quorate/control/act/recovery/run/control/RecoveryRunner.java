@@ -74,7 +74,7 @@ public final class RecoveryRunner {
 
     /** A UID in orchestrator's form: nanoseconds, a colon and 64 hexadecimal digits. */
     public String newUid() {
-        Instant now = services.tasks().instant();
+        Instant now = services.now();
         byte[] random = new byte[32];
         services.tasks().random().nextBytes(random);
         return now.getEpochSecond() * 1_000_000_000L + now.getNano() + ":"
@@ -267,8 +267,7 @@ public final class RecoveryRunner {
                 .filter(other -> !other.isPlanned()
                         && other.epoch() == services.log().leadership().epoch())
                 .filter(other -> requestsFor(other.failure().key()).findAny().isEmpty())
-                .forEach(orphan -> services.log()
-                        .propose(Abandonment.of(orphan, services.tasks().instant())));
+                .forEach(orphan -> services.log().propose(Abandonment.of(orphan, services.now())));
         RecoveryRecord firstCancelled = lowerRecoveries.get(0);
         return Verdict.refused("recovery " + firstCancelled.id() + " of "
                 + firstCancelled.failure().key() + " ("
@@ -294,6 +293,6 @@ public final class RecoveryRunner {
     }
 
     private RecoveryHistory history() {
-        return services.log().state().recoveries();
+        return services.state().recoveries();
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.run.control;
 
 import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge;
 import io.quorate.consensus.statemachine.RecoveryChange.RegisterDetection;
 import io.quorate.consensus.statemachine.RecoveryChange.RegisterRecovery;
@@ -51,7 +50,7 @@ final class Registration {
      * run.
      */
     boolean recordDetection() {
-        boolean isNew = commit(new RegisterDetection(
+        boolean isNew = services.commit(new RegisterDetection(
                         failure,
                         request.kind().isPresent(),
                         services.node(),
@@ -88,7 +87,7 @@ final class Registration {
         if (objection.isPresent()) {
             return Optional.of(new NotAttempted(request.uid(), objection.get()));
         }
-        Instant now = services.tasks().instant();
+        Instant now = services.now();
         if (!request.isForced() && !request.isTakeover()) {
             endAllowedBlocks(request.kind().get(), now);
         }
@@ -107,7 +106,7 @@ final class Registration {
                 .<Change>map(interrupted -> new ReplaceRecovery(Abandonment.of(interrupted, now), registration))
                 .orElse(registration);
         RefusalCode code = request.isTakeover() ? RefusalCode.RECOVERY_RUNNING : RefusalCode.WRONG_STATE;
-        return commit(change)
+        return services.commit(change)
                 .fold(
                         id -> {
                             recordStart(id, checks);
@@ -118,7 +117,7 @@ final class Registration {
 
     /** The replicated state knows no policy, and would refuse the recovery for a block that the gate has let pass. */
     private void endAllowedBlocks(RecoveryKind kind, Instant now) {
-        RecoveryHistory history = services.log().state().recoveries();
+        RecoveryHistory history = services.state().recoveries();
         FailoverAllowance allowance = new FailoverAllowance(
                 context.policy().durability().failoversPerHour(),
                 request.topology(),
@@ -129,7 +128,7 @@ final class Registration {
             if (earlier.isActiveAt(now)
                     && earlier.blocks(kind, failure.key(), failure.clusterName())
                     && allowance.endsBlockOf(earlier, failure.key())) {
-                commit(new Acknowledge(
+                services.commit(new Acknowledge(
                         new Acknowledge.Scope(Acknowledge.Scope.Kind.UID, earlier.uid()),
                         "quorate",
                         "the cluster was whole and lossless again",
@@ -160,8 +159,8 @@ final class Registration {
      * (its predecessor) and the server statuses, because both would block it.
      */
     private List<Check> checks(RecoveryKind kind) {
-        RecoveryHistory history = services.log().state().recoveries();
-        Instant now = services.tasks().instant();
+        RecoveryHistory history = services.state().recoveries();
+        Instant now = services.now();
         Optional<String> predecessor = request.predecessor().map(RecoveryRecord::uid);
         RecoveryGate.GateState state = new RecoveryGate.GateState(
                 history.areRecoveriesDisabled(),
@@ -169,7 +168,7 @@ final class Registration {
                         .filter(other -> !predecessor.equals(Optional.of(other.uid())))
                         .toList(),
                 predecessor.isPresent() ? Map.of() : history.serverStatuses().byKey(),
-                services.log().state()::intentOf);
+                services.state()::intentOf);
         return RecoveryGate.checks(
                         failure,
                         Adjustment.startRule(kind, failure, request.topology(), context.policy(), now),
@@ -195,14 +194,10 @@ final class Registration {
 
     /** The ID of the server's latest detection, or 0 if that detection has been purged. */
     private long detectionId() {
-        return services.log().state().recoveries().detections().stream()
+        return services.state().recoveries().detections().stream()
                 .filter(detection -> detection.failure().key().equals(failure.key()))
                 .mapToLong(DetectionRecord::id)
                 .max()
                 .orElse(0);
-    }
-
-    private Outcome commit(Change change) {
-        return services.tasks().await(services.log().propose(change));
     }
 }

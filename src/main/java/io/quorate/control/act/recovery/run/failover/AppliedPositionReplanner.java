@@ -3,7 +3,6 @@ package io.quorate.control.act.recovery.run.failover;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
@@ -48,9 +47,9 @@ final class AppliedPositionReplanner {
                 || !onlyAppliesRelayLogs(plan.catchUp())) {
             return Optional.empty();
         }
-        Plan readPlan = Plan.of(Stage.of(
+        Plan readPlan = Plan.of(
                 "Read the applied position of " + successor,
-                ServerSteps.of(successor, ServerSteps.FailurePolicy.REPORT_ONLY, new Step.ReadPositions(successor))));
+                ServerSteps.of(successor, ServerSteps.FailurePolicy.REPORT_ONLY, new Step.ReadPositions(successor)));
         Measurement newMeasurement = Measurements.of(catchUp.then(context.run(readPlan)));
         return Optional.ofNullable(newMeasurement.positions().get(successor))
                 .flatMap(appliedPosition -> replan(failure, plan, initialMeasurement.withPosition(appliedPosition)));

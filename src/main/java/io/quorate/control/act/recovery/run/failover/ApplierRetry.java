@@ -8,7 +8,6 @@ import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,8 +55,7 @@ final class ApplierRetry {
     private Optional<ReplicationChannel> restartableChannel(ReplicaPosition position) {
         return state.failure
                 .topology()
-                .member(position.key())
-                .flatMap(Member::instance)
+                .instance(position.key())
                 .flatMap(Instance::channel)
                 .filter(before -> !before.sqlError().isPresent())
                 .map(position::channel)

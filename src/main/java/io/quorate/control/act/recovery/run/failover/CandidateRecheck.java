@@ -6,7 +6,6 @@ import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.SettingStep;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.adjustment.WritabilityAdjustment;
 import io.quorate.control.act.recovery.run.RecoveryContext;
@@ -102,22 +101,22 @@ record CandidateRecheck(
         return Optional.of(
                 steps.isEmpty()
                         ? Plan.EMPTY
-                        : Plan.of(Stage.of(
+                        : Plan.of(
                                 "Finish the promotion of " + key,
-                                new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps))));
+                                new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps)));
     }
 
     /** The candidate may have taken writes before its restart, which only its own replicas can show. */
     private boolean hasAllTransactions(Instance server) {
         if (!candidate
                 .executedGtids
-                .flatMap(checked -> server.gtid().executed().map(executed -> executed.contains(checked)))
+                .flatMap(checked -> server.executedGtids().map(executed -> executed.contains(checked)))
                 .orElse(false)) {
             return false;
         }
         List<InstanceKey> replicas = topology.replicasOf(candidate.key()).stream()
                 .map(Member::key)
-                .filter(key -> !key.equals(context.request().failure().key()))
+                .filter(key -> !key.equals(context.failedServer()))
                 .toList();
         Collection<Instance> probes =
                 context.probes().probeAll(replicas, PROBE_TIMEOUT).values();
@@ -132,8 +131,7 @@ record CandidateRecheck(
     private List<Step> unmanagedSemiSyncSteps() {
         List<Step> steps = new ArrayList<>();
         if (candidate.plan.semiSyncRoles().isEmpty()) {
-            topology.member(candidate.key())
-                    .flatMap(Member::instance)
+            topology.instance(candidate.key())
                     .map(Instance::semiSync)
                     .filter(SemiSync::isAvailable)
                     .ifPresent(before -> {

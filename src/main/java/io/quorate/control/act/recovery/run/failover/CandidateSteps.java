@@ -4,7 +4,6 @@ import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
@@ -46,9 +45,8 @@ final class CandidateSteps {
     }
 
     private static Plan promotion(ChosenCandidate candidate, List<Step> steps) {
-        return Plan.of(Stage.of(
-                "Promote " + candidate.key(),
-                new ServerSteps(candidate.key(), ServerSteps.FailurePolicy.ABORT, steps)));
+        return Plan.of(
+                "Promote " + candidate.key(), new ServerSteps(candidate.key(), ServerSteps.FailurePolicy.ABORT, steps));
     }
 
     /** Whether the candidate has rejected a step because an operator has started it. It may then be chosen again. */

@@ -77,8 +77,8 @@ final class ConnectionRecheck {
 
     /** The replicas that fail to connect to the primary, lowest latency first. */
     private List<Replica> replicasFailingToConnect(Measurement measurement) {
-        InstanceKey primary = context.request().failure().key();
-        return context.request().topology().replicasOf(primary).stream()
+        InstanceKey primary = context.failedServer();
+        return context.topology().replicasOf(primary).stream()
                 .sorted(Comparator.comparing(member -> member.observation().latency()))
                 .flatMap(member -> Stream.ofNullable(measurement.positions().get(member.key())))
                 .flatMap(position -> position.channels().stream()
@@ -116,8 +116,7 @@ final class ConnectionRecheck {
         }
         throw new FailoverAborted(
                 FailoverAborted.Undo.REPLICAS_ONLY,
-                "no replica could confirm that " + context.request().failure().key()
-                        + " is down now; no replica is promoted");
+                "no replica could confirm that " + context.failedServer() + " is down now; no replica is promoted");
     }
 
     /** Returns false without a reconnect if the lease has ended meanwhile. The failover then stops at its next step. */

@@ -239,7 +239,7 @@ final class EarlierCandidates {
         ChosenCandidate candidate = new ChosenCandidate(new OpeningPlanner(context.policy())
                 .plan(state.failure, successor, replicas, unreachable, state.acknowledgers.read(key)));
         candidate.isInherited = true;
-        candidate.executedGtids = successor.gtid().executed();
+        candidate.executedGtids = successor.executedGtids();
         candidate.keepsChannel = !successor.isReplica() && !successor.channels().isEmpty();
         return candidate;
     }

@@ -152,7 +152,7 @@ final class FailedPrimary {
      */
     private Verdict refuseIfSameServer(String evidence) {
         Optional<ServerIdentity> previousIdentity =
-                request.topology().member(key).flatMap(Member::instance).map(ServerIdentity::of);
+                request.topology().instance(key).map(ServerIdentity::of);
         Optional<Instance> currentInstance = context.probes().probe(key, IDENTITY_PROBE_LIMIT);
         boolean hasSameIdentity = previousIdentity
                 .flatMap(identity -> currentInstance.map(identity::matches))
@@ -176,8 +176,7 @@ final class FailedPrimary {
         return request.topology().replicasOf(key).stream()
                 .flatMap(replica -> LostTransactions.ReceivedTransactions.of(replica.observation()).stream())
                 .flatMap(received -> received.lostBy(primary, now).stream())
-                .anyMatch(lostGtids -> primary.gtid()
-                        .executed()
+                .anyMatch(lostGtids -> primary.executedGtids()
                         .filter(executedGtids -> executedGtids.contains(lostGtids))
                         .isEmpty());
     }

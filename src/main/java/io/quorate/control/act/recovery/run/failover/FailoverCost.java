@@ -121,7 +121,7 @@ final class FailoverCost {
                         replica.executed().stream(),
                         replica.channels().stream().flatMap(channel -> channel.retrievedGtids().stream())));
         Stream<GtidSet> executed = Stream.concat(
-                primary.gtid().executed().stream(), failure.finalWrites().flatMap(LastWrites::executed).stream());
+                primary.executedGtids().stream(), failure.finalWrites().flatMap(LastWrites::executed).stream());
         Stream<GtidSet> unreceived = successor
                 .plan
                 .loss()

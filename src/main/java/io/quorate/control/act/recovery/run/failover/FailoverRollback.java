@@ -35,9 +35,7 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
         return new ProcedureResult(
                 isReplaced
                         ? state.progress.failureResult(
-                                primary,
-                                HookContexts.aliasOf(
-                                        context.request().topology().member(primary)))
+                                primary, HookContexts.aliasOf(context.topology().member(primary)))
                         : state.progress.failureResult(),
                 mayContinue);
     }

@@ -88,7 +88,7 @@ final class FailoverState {
     private static PrimaryFailure diagnosedFailure(RecoveryContext context, AcknowledgerStore acknowledgers) {
         RecoveryRequest request = context.request();
         InstanceKey failed = request.failure().key();
-        RecoveryHistory history = context.services().log().state().recoveries();
+        RecoveryHistory history = context.state().recoveries();
         PrimaryFailure failure = new PrimaryFailure(
                         acknowledgers.withCommittedRecord(request.topology(), failed),
                         failed,
@@ -117,7 +117,7 @@ final class FailoverState {
                 stoppedReplicas.add(key);
             }
         });
-        ReplicatedState state = context.services().log().state();
+        ReplicatedState state = context.state();
         for (Member replica : request.topology().members()) {
 
             boolean isApplying = replica.channel()
@@ -154,8 +154,7 @@ final class FailoverState {
     private void addToIntent(Freeze planned) {
         planned.threads()
                 .forEach((key, threads) -> failure.topology()
-                        .member(key)
-                        .flatMap(Member::instance)
+                        .instance(key)
                         // The diagnosis may predate a move of the replica.
                         .map(replica -> replica.withChannels(
                                 failure.latestPosition(replica).channels()))

@@ -8,7 +8,6 @@ import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.SettingStep;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRecords;
@@ -175,9 +174,9 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
     }
 
     private Plan setSyncing(CommitSyncing syncing) {
-        return Plan.of(Stage.of(
+        return Plan.of(
                 "Change the syncing of " + key(),
-                ServerSteps.of(key(), ServerSteps.FailurePolicy.ABORT, new SettingStep.SetSyncing(key(), syncing))));
+                ServerSteps.of(key(), ServerSteps.FailurePolicy.ABORT, new SettingStep.SetSyncing(key(), syncing)));
     }
 
     /** @param record empty to remove the entry */

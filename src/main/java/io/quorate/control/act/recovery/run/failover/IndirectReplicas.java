@@ -107,7 +107,7 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
         if (lostSources.isEmpty()) {
             return;
         }
-        List<InstanceKey> others = context.services().log().state().clusters().findByMember(successor).stream()
+        List<InstanceKey> others = context.state().clusters().findByMember(successor).stream()
                 .flatMap(cluster -> cluster.members().stream())
                 .filter(key -> topology.member(key).isEmpty() && !lostSources.contains(key))
                 .toList();
@@ -122,7 +122,7 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
     /** A replica that a takeover has moved below the failed primary may have failed before a probe showed its new source. */
     void addUnseenMovesToIntent() {
         InstanceKey failed = state.failure.failed();
-        RecoveryRecord takeover = context.services().log().state().recoveries().involving(failed).stream()
+        RecoveryRecord takeover = context.state().recoveries().involving(failed).stream()
                 .filter(recovery -> recovery.isPlanned() && recovery.successor().equals(Optional.of(failed)))
                 .max(Comparator.comparingLong(RecoveryRecord::id))
                 .orElse(null);

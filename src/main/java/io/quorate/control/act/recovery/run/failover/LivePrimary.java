@@ -195,8 +195,7 @@ final class LivePrimary {
 
     private void stopWritesWithoutReadOnly(PrimaryFailure failure) throws FailoverAborted {
         if (failure.topology()
-                .member(failure.failed())
-                .flatMap(Member::instance)
+                .instance(failure.failed())
                 .filter(server -> server.version().isMariaDb())
                 .isEmpty()) {
             recordOfflineMode(failure.failed());

@@ -9,6 +9,7 @@ import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.plan.failover.RestartedReplicas;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.diagnose.analysis.StallPolicy;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostCommits.Certainty;
@@ -72,7 +73,7 @@ final class LossReport {
         }
         boolean hasNothingMore = context.probes()
                 .probe(failure.failed(), PROBE_TIMEOUT)
-                .flatMap(server -> server.gtid().executed())
+                .flatMap(Instance::executedGtids)
                 .flatMap(executed -> successorsGtids.map(
                         held -> UnreplicatedTransactions.of(executed, held).isEmpty()))
                 .orElse(false);
@@ -103,7 +104,7 @@ final class LossReport {
 
     /** Adds what an interrupted recovery has stored. A resumed promotion can no longer compare the servers. */
     private void addInherited() {
-        RecoveryHistory history = context.services().log().state().recoveries();
+        RecoveryHistory history = context.state().recoveries();
         context.records()
                 .of(successor)
                 .get(LostCommits.class)

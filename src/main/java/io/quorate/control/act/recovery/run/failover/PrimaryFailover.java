@@ -6,7 +6,6 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.CommitRisk;
 import io.quorate.control.act.recovery.plan.Freeze;
@@ -330,9 +329,9 @@ public final class PrimaryFailover implements Procedure {
         phaseTimer.enter(FailoverPhase.PROMOTE);
         Deadline returnCheck = tasks.deadline(Opening.PING_VALIDITY);
         InstanceKey key = candidate.key();
-        Plan readPlan = Plan.of(Stage.of(
+        Plan readPlan = Plan.of(
                 "Check that " + key + " has all transactions",
-                ServerSteps.of(key, ServerSteps.FailurePolicy.ABORT, new Step.ReadPositions(key))));
+                ServerSteps.of(key, ServerSteps.FailurePolicy.ABORT, new Step.ReadPositions(key)));
         if (!candidateSteps.run(candidate, readPlan)) {
             return false;
         }

@@ -10,7 +10,6 @@ import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import java.util.List;
 import java.util.Set;
@@ -59,10 +58,6 @@ final class ReplicaReader {
     }
 
     private static SemiSync semiSyncOf(PrimaryFailure failure, InstanceKey server) {
-        return failure.topology()
-                .member(server)
-                .flatMap(Member::instance)
-                .map(Instance::semiSync)
-                .orElse(SemiSync.NONE);
+        return failure.topology().instance(server).map(Instance::semiSync).orElse(SemiSync.NONE);
     }
 }

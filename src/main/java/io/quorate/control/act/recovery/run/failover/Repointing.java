@@ -183,7 +183,7 @@ final class Repointing {
                         .isPresent()
                 && candidate
                         .executedGtids
-                        .flatMap(held -> server.gtid().executed().map(held::contains))
+                        .flatMap(held -> server.executedGtids().map(held::contains))
                         .orElse(true);
     }
 

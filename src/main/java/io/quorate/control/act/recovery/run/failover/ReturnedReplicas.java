@@ -30,7 +30,7 @@ final class ReturnedReplicas {
 
     /** The diagnosis of a new primary can come before the first probe of a replica that its promotion has moved. */
     private static Topology withMoved(RecoveryContext context, Topology topology, InstanceKey failedPrimary) {
-        List<InstanceKey> unseen = context.services().log().state().recoveries().involving(failedPrimary).stream()
+        List<InstanceKey> unseen = context.state().recoveries().involving(failedPrimary).stream()
                 .filter(promotion -> promotion.kind().replacesPrimary()
                         && promotion.successor().equals(Optional.of(failedPrimary)))
                 .filter(promotion -> promotion

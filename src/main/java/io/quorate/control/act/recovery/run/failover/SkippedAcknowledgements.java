@@ -41,10 +41,7 @@ record SkippedAcknowledgements(RecoveryContext context, FailoverState state) {
         Instance earlier = null;
         do {
             Topology probed = context.probes().refresh(servers, keys, PROBE_TIMEOUT);
-            Instance primary = probed.member(key)
-                    .filter(Member::isLastCheckValid)
-                    .flatMap(Member::instance)
-                    .orElse(null);
+            Instance primary = probed.reachableInstance(key).orElse(null);
             if (primary != null) {
                 if (primary.isReadOnly()
                         || primary.semiSync().waitingCommits() == 0

@@ -10,7 +10,6 @@ import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.RecoveryRecord;
@@ -132,8 +131,7 @@ final class SuccessorCommits {
                 .anyMatch(Step.SetSemiSync.class::isInstance);
         return !isEnabledByPlan
                 && failure.topology()
-                        .member(successor)
-                        .flatMap(Member::instance)
+                        .instance(successor)
                         .filter(server -> !server.semiSync().sourceEnabled())
                         .isPresent();
     }

@@ -71,7 +71,7 @@ final class UnmeasuredServers {
 
     private List<InstanceKey> serversToProbe() {
         // A candidate whose replication was reset has left the topology, together with its replicas.
-        ReplicatedState state = context.services().log().state();
+        ReplicatedState state = context.state();
         Set<InstanceKey> keys = new TreeSet<>();
         state.clusters().findByMember(failure.failed()).ifPresent(cluster -> keys.addAll(cluster.members()));
         keys.removeIf(key -> !state.fleet().known().contains(key));
@@ -130,7 +130,7 @@ final class UnmeasuredServers {
      */
     private Optional<GtidSet> missingFromSuccessor(Instance server, Collection<Instance> otherServers) {
         return successor.executedGtids.flatMap(successorGtids -> Stream.concat(
-                        server.gtid().executed().stream(),
+                        server.executedGtids().stream(),
                         server.channel().flatMap(channel -> channel.retrievedGtids()).stream())
                 .filter(successorGtids.getClass()::isInstance)
                 .reduce(GtidSet::union)
@@ -146,7 +146,7 @@ final class UnmeasuredServers {
     }
 
     private Optional<Instance> oldPrimary() {
-        return failure.topology().member(failure.failed()).flatMap(Member::instance);
+        return failure.topology().instance(failure.failed());
     }
 
     private static GtidSet writtenBy(Collection<Instance> servers, GtidSet gtids) {

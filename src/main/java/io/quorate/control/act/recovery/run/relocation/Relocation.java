@@ -107,8 +107,7 @@ public final class Relocation implements Procedure {
                 .runningReplicas());
         runningReplicas.forEach(key -> diagnosedState
                 .topology()
-                .member(key)
-                .flatMap(Member::instance)
+                .instance(key)
                 .ifPresent(replica -> intentWriter.add(replica, ServerIntent.Threads.BOTH)));
         intentWriter.proposeStop(runningReplicas);
 
@@ -154,8 +153,7 @@ public final class Relocation implements Procedure {
                 .toList();
         if (!late.isEmpty()) {
             late.forEach(key -> state.topology()
-                    .member(key)
-                    .flatMap(Member::instance)
+                    .instance(key)
                     .ifPresent(replica -> intentWriter.add(replica, ServerIntent.Threads.BOTH)));
             intentWriter.proposeStop(
                     Stream.concat(recorded.stream(), late.stream()).toList());
@@ -182,7 +180,7 @@ public final class Relocation implements Procedure {
 
     private void recordBlockedReplicas(RelocationState probedState) {
         List<ReplicaPosition> positions = probedState.pendingReplicas().stream()
-                .flatMap(key -> probedState.topology().member(key).flatMap(Member::instance).stream())
+                .flatMap(key -> probedState.topology().instance(key).stream())
                 .map(ReplicaPosition::of)
                 .toList();
         Map<InstanceKey, Blockage> blockages = Blockages.findAndRecord(positions, context);

@@ -3,7 +3,6 @@ package io.quorate.control.act.recovery.run.semisync;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
-import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
@@ -14,7 +13,6 @@ import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
 import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.TopologyProbe;
 import io.quorate.control.act.recovery.plan.semisync.SemiSyncGoal;
@@ -137,10 +135,12 @@ public final class SemiSyncExecutor {
                 case SemiSyncStep.StoreRecord step ->
                     mayContinue = madeChanges.add(List.of(step)) && store(step.acknowledgers());
                 case SemiSyncStep.RemoveRecord(InstanceKey server, Acknowledgers record) ->
-                    mayContinue = commit(new RecordChange.RemoveEntry(server, record));
+                    mayContinue = services.commit(new RecordChange.RemoveEntry(server, record))
+                            .isDone();
                 case SemiSyncStep.StoreRole(PrimaryRole role) ->
-                    mayContinue =
-                            commit(RecordChange.put(topology.member(source).orElseThrow(), role));
+                    mayContinue = services.commit(
+                                    RecordChange.put(topology.member(source).orElseThrow(), role))
+                            .isDone();
                 case SemiSyncStep.ProbeAgain _ -> {
                     earlier = Optional.of(topology);
                     services.tasks().sleep(PROBE_GAP);
@@ -188,11 +188,11 @@ public final class SemiSyncExecutor {
     }
 
     private Optional<SemiSyncStep> nextStep(SemiSyncGoal goal, Optional<Topology> earlier) {
-        Instant now = services.tasks().instant();
+        Instant now = services.now();
         Set<InstanceKey> postponed = schedule.postponedServers(now);
         topology = topology.with(
                 topology.members().stream().map(Member::observation).toList(),
-                services.log().state().annotationsIn(topology.name()));
+                services.state().annotationsIn(topology.name()));
         return SemiSyncPlanner.nextStep(
                 goal,
                 new SemiSyncPlanner.Input(
@@ -244,8 +244,7 @@ public final class SemiSyncExecutor {
         PlanReport report = new PlanExecutor(
                         writers, services.tasks(), new SuperReadOnlyJournal(services.log(), services.tasks()))
                 .run(
-                        Plan.of(Stage.of(
-                                "Maintain semi-sync", new ServerSteps(server, ServerSteps.FailurePolicy.ABORT, steps))),
+                        Plan.of("Maintain semi-sync", new ServerSteps(server, ServerSteps.FailurePolicy.ABORT, steps)),
                         stepGuard,
                         step -> owner.timeline().accept(step.describe()));
         if (report.mayContinue().isAllowed()) {
@@ -282,7 +281,7 @@ public final class SemiSyncExecutor {
 
     /** Only the first of a series of failures is audited. */
     private void postpone(InstanceKey server, String reason) {
-        Duration delay = schedule.postpone(server, services.tasks().instant());
+        Duration delay = schedule.postpone(server, services.now());
         String failure = "cannot set up semi-sync on " + server + ": " + reason;
         LOG.warn("Failed to set up semi-sync on {}; retrying in {} s: {}", server, delay.toSeconds(), reason);
         failures.add(failure);
@@ -294,7 +293,7 @@ public final class SemiSyncExecutor {
 
     /** A failure does not postpone the primary's other changes, on which commits can depend. */
     private void disconnect(Instance replica, String reason) {
-        schedule.recordDisconnect(replica.key(), services.tasks().instant());
+        schedule.recordDisconnect(replica.key(), services.now());
         if (execute(
                 List.of(new ClientStep.DisconnectReplica(source, replica)),
                 failure -> audit(source, "failed: " + failure))) {
@@ -319,7 +318,7 @@ public final class SemiSyncExecutor {
     private boolean store(Acknowledgers record) {
         Member seen = topology.member(source).orElseThrow();
         Acknowledgers before = Acknowledgers.of(seen).orElse(Acknowledgers.NONE);
-        boolean isStored = commit(RecordChange.put(seen, record));
+        boolean isStored = services.commit(RecordChange.put(seen, record)).isDone();
         if (isStored) {
             changedServers.add(source);
             if (before.count() != record.count() || !before.servers().equals(record.servers())) {
@@ -337,9 +336,5 @@ public final class SemiSyncExecutor {
         return before.isGuaranteed()
                 ? "Commits of " + source + " are no longer guaranteed to survive a failover"
                 : "Chose " + servers + " to acknowledge the commits of " + source;
-    }
-
-    private boolean commit(Change change) {
-        return services.tasks().await(services.log().propose(change)).isDone();
     }
 }

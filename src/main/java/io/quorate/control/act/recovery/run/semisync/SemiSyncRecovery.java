@@ -30,13 +30,13 @@ public final class SemiSyncRecovery implements Procedure {
 
     public SemiSyncRecovery(RecoveryContext context) {
         this.context = context;
-        this.primary = context.request().failure().key();
+        this.primary = context.failedServer();
         this.rule = context.policy().otherFailures().operationPolicy().semiSync();
     }
 
     @Override
     public Optional<RecoveryRecord.Result> refusal() {
-        return check(context.request().topology()).objection().map(this::failed);
+        return check(context.topology()).objection().map(this::failed);
     }
 
     private Verdict check(Topology topology) {
@@ -61,11 +61,7 @@ public final class SemiSyncRecovery implements Procedure {
                 context::record,
                 _ -> {});
         SemiSyncExecutor.Outcome outcome = new SemiSyncExecutor(
-                        context.services(),
-                        new SemiSyncSchedule(),
-                        owner,
-                        primary,
-                        context.request().topology())
+                        context.services(), new SemiSyncSchedule(), owner, primary, context.topology())
                 .run(probed -> SemiSyncGoal.ByPriority.choose(probed, primary, rule));
         outcome.changedServers().forEach(progress::addParticipant);
         outcome.failures().forEach(progress::addError);

@@ -80,9 +80,9 @@ final class OutageRollback {
      */
     static Optional<Duration> remainingTimeOfFormerLeaders(
             RecoveryServices services, InstanceKey primary, TakeoverPolicy policy) {
-        Instant now = services.tasks().instant();
+        Instant now = services.now();
         Duration limit = policy.maxWriteOutage().plus(GRACE_WITHOUT_LEASE);
-        return services.log().state().recoveries().endedAttemptsSince(primary, 0).stream()
+        return services.state().recoveries().endedAttemptsSince(primary, 0).stream()
                 .filter(takeover -> takeover.isPlanned()
                         && takeover.wasAbandoned()
                         && takeover.intent().isPresent())

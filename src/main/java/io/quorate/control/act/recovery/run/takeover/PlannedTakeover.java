@@ -13,7 +13,6 @@ import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
@@ -29,7 +28,6 @@ import io.quorate.control.act.recovery.run.TimedQuery;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
@@ -94,11 +92,7 @@ final class PlannedTakeover implements Procedure {
         this.runner = new TakeoverStepRunner(context);
         this.targetChecks = new TargetChecks(context, plan);
         this.convergence = new TakeoverConvergence(context, runner, preflight, _ -> Optional.empty());
-        this.servers = new TakeoverServers(
-                context,
-                runner,
-                plan.target(),
-                () -> preflight.probe(context.request().topology()));
+        this.servers = new TakeoverServers(context, runner, plan.target(), () -> preflight.probe(context.topology()));
     }
 
     @Override
@@ -215,10 +209,8 @@ final class PlannedTakeover implements Procedure {
     private void storeIntent() throws TakeoverAborted {
         IntentWriter intent = context.intent();
         for (InstanceKey key : plan.prediction().sources().keySet()) {
-            context.request()
-                    .topology()
-                    .member(key)
-                    .flatMap(Member::instance)
+            context.topology()
+                    .instance(key)
                     .ifPresent(server -> intent.add(
                             server,
                             plan.pausedReplicas().contains(key)
@@ -357,7 +349,7 @@ final class PlannedTakeover implements Procedure {
         PlanReport report = context.run(
                 plan.makeTargetWritable(),
                 context.lease().and(deadlineGuard),
-                context.writeGate(Readings.afterCatchUp(context.request().topology(), targetChecks.verifiedGtids())));
+                context.writeGate(Readings.afterCatchUp(context.topology(), targetChecks.verifiedGtids())));
         runner.progress().addParticipantsIncludingFinalSteps(report);
         Optional<ServerStepsReport> failedSteps =
                 report.abortingFailure().filter(PlannedTakeover::mayHaveChangedReadOnly);
@@ -388,9 +380,9 @@ final class PlannedTakeover implements Procedure {
             runner.recordError(
                     plan.target()
                             + " restarted writable, and may have acknowledged commits without semi-sync. Put read_only = ON in its option file");
-            runner.runAndReport(Plan.of(Stage.of(
+            runner.runAndReport(Plan.of(
                     "Set up semi-sync on " + plan.target() + " again",
-                    new ServerSteps(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, steps))));
+                    new ServerSteps(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, steps)));
         }
     }
 
@@ -403,9 +395,9 @@ final class PlannedTakeover implements Procedure {
             Step fence =
                     new Step.SetReadOnly(plan.target(), /* readOnly= */ true, /* superReadOnly= */ true, QUERY_TIMEOUT);
             context.run(
-                    Plan.of(Stage.of(
+                    Plan.of(
                             "Set " + plan.target() + " read-only again",
-                            ServerSteps.of(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, fence))),
+                            ServerSteps.of(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, fence)),
                     StepGuard.ALLOW_ALL);
             throw new TakeoverAborted(
                     TakeoverAborted.Kind.INTERRUPTED,

@@ -5,7 +5,6 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.control.act.operations.plan.EventHandover;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
 import io.quorate.control.act.recovery.plan.converge.PrimaryChoice;
@@ -71,7 +70,7 @@ public final class TakeoverConvergence implements Procedure {
         this.runner = runner;
         this.preflight = preflight;
         this.lastObservation = lastObservation;
-        this.primary = context.request().failure().key();
+        this.primary = context.failedServer();
     }
 
     /** @param policy the current settings for all clusters; the recovery rules are taken from the cluster's own policy */
@@ -113,9 +112,7 @@ public final class TakeoverConvergence implements Procedure {
         while (!outcome.mayContinue().isAllowed()) {
             context.tasks().await(context.allCommitted());
             context.tasks().sleep(LEASE_RECHECK_DELAY);
-            Optional<RecoveryRecord> own = context.services()
-                    .log()
-                    .state()
+            Optional<RecoveryRecord> own = context.state()
                     .recoveries()
                     .recovery(context.request().uid())
                     .filter(RecoveryRecord::isRunning);
@@ -195,7 +192,7 @@ public final class TakeoverConvergence implements Procedure {
                             .filter(server -> isFirstPublication
                                     && isByGtid(probed)
                                     && server.channels().isEmpty())
-                            .flatMap(server -> server.gtid().executed()));
+                            .flatMap(Instance::executedGtids));
             runner.runAndReport(setReadOnly(/* readOnly= */ true, "Set " + primary + " read-only"));
             return complete(
                     servers,
@@ -251,7 +248,7 @@ public final class TakeoverConvergence implements Procedure {
         return new ProcedureResult(
                 progress.takeoverResult(
                         servers.target(),
-                        HookContexts.aliasOf(context.request().topology().member(servers.target())),
+                        HookContexts.aliasOf(context.topology().member(servers.target())),
                         isByGtid ? "MasterRecoveryGTID" : "NotMasterRecovery",
                         context.tasks().await(coordinates)),
                 runner.mayContinue());
@@ -265,7 +262,7 @@ public final class TakeoverConvergence implements Procedure {
 
     private Plan setReadOnly(boolean readOnly, String purpose) {
         Step step = new Step.SetReadOnly(primary, readOnly, /* superReadOnly= */ readOnly, STEP_TIMEOUT);
-        return Plan.of(Stage.of(purpose, ServerSteps.of(primary, ServerSteps.FailurePolicy.REPORT_ONLY, step)));
+        return Plan.of(purpose, ServerSteps.of(primary, ServerSteps.FailurePolicy.REPORT_ONLY, step));
     }
 
     /** Enables, on the given server, the scheduled events that the takeover has disabled on the old primary. */
@@ -289,7 +286,7 @@ public final class TakeoverConvergence implements Procedure {
     }
 
     private Optional<Instance> oldPrimaryIn(Topology probed) {
-        return probed.member(primary).filter(Member::isLastCheckValid).flatMap(Member::instance);
+        return probed.reachableInstance(primary);
     }
 
     private Topology probeUntilTargetAnswers(RecoveryRecord interrupted) {
@@ -310,7 +307,7 @@ public final class TakeoverConvergence implements Procedure {
         keys.addAll(List.of(primary, targetOf(interrupted)));
         keys.addAll(context.probes().recordedReplicasOf(targetOf(interrupted)));
         keys.addAll(interrupted.intent().orElseThrow().stoppedReplicas());
-        return preflight.probe(context.probes().withServers(context.request().topology(), keys, lastObservation));
+        return preflight.probe(context.probes().withServers(context.topology(), keys, lastObservation));
     }
 
     private static InstanceKey targetOf(RecoveryRecord takeover) {
@@ -324,11 +321,6 @@ public final class TakeoverConvergence implements Procedure {
         String name = target.toString();
         return context.intent().current().primary().equals(target)
                 || (!name.equals(context.request().failure().clusterName())
-                        && context.services()
-                                .log()
-                                .state()
-                                .clusters()
-                                .findByName(name)
-                                .isPresent());
+                        && context.state().clusters().findByName(name).isPresent());
     }
 }

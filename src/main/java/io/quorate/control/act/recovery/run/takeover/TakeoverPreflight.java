@@ -72,7 +72,7 @@ final class TakeoverPreflight {
         this.services = services;
         this.policy = policy;
         this.connections = connections;
-        this.historyAtStart = services.log().state().recoveries();
+        this.historyAtStart = services.state().recoveries();
     }
 
     /** The plan or the obstacles, and the topology in which they were found. */
@@ -110,10 +110,8 @@ final class TakeoverPreflight {
         }
         TakeoverPair pair = checkedPair.value().orElseThrow();
         // Failing inserts show only in a series of probes, so the fresh probe cannot see them.
-        Optional<Refusal> lackOfSpace = knownTopology
-                .member(pair.primary().key())
-                .flatMap(Member::instance)
-                .flatMap(TakeoverPlanner::lackOfSpace);
+        Optional<Refusal> lackOfSpace =
+                knownTopology.instance(pair.primary().key()).flatMap(TakeoverPlanner::lackOfSpace);
         if (lackOfSpace.isPresent()) {
             return refused(lackOfSpace.get(), currentTopology);
         }
@@ -166,7 +164,7 @@ final class TakeoverPreflight {
      * This can happen if the primary hangs during the checks and a failover replaces it meanwhile.
      */
     Optional<RecoveryRecord> interveningRecovery(InstanceKey primary) {
-        return services.log().state().recoveries().involving(primary).stream()
+        return services.state().recoveries().involving(primary).stream()
                 .filter(recovery -> recovery.kind().replacesPrimary() && !recovery.isRunning())
                 .filter(recovery -> historyAtStart
                         .recovery(recovery.uid())
@@ -196,7 +194,7 @@ final class TakeoverPreflight {
                         .requireAll(),
                 clients,
                 hasReplicationPrivilege,
-                Claims.recoveryIn(services.log().state(), currentTopology)
+                Claims.recoveryIn(services.state(), currentTopology)
                         .map(recovery -> Claim.of(recovery).describe()),
                 readTargetChannel(pair),
                 tasks.instant());

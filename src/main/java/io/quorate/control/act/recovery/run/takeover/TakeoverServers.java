@@ -48,7 +48,7 @@ final class TakeoverServers {
     TakeoverServers(RecoveryContext context, TakeoverStepRunner runner, InstanceKey target, Supplier<Topology> probe) {
         this.context = context;
         this.runner = runner;
-        this.primary = context.request().failure().key();
+        this.primary = context.failedServer();
         this.target = target;
         this.probe = probe;
     }
@@ -103,8 +103,7 @@ final class TakeoverServers {
     }
 
     private boolean isSemiSyncReplicaWithGtids(InstanceKey key) {
-        return probed().member(key)
-                .flatMap(Member::instance)
+        return probed().instance(key)
                 .filter(server -> server.semiSync().mayAcknowledge())
                 .flatMap(Instance::channel)
                 .filter(ReplicationChannel::usesGtid)
@@ -192,10 +191,7 @@ final class TakeoverServers {
     /** A move by file and position stops two servers at the same point, and cannot be repeated step by step. */
     private void moveByCoordinates(InstanceKey replica) {
         ServerIntent entry = context.intent().current().server(replica).orElseThrow();
-        PlanContext planContext = new PlanContext(
-                probed(),
-                context.policy().otherFailures().operationPolicy(),
-                context.tasks().instant());
+        PlanContext planContext = context.planContext(probed());
         entry.wantedSource()
                 .filter(wanted -> probed().member(replica)
                         .flatMap(Member::channel)

@@ -19,12 +19,12 @@ import io.quorate.control.act.recovery.run.RecoveryOutcome.Refused;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.act.recovery.run.control.RecoveryRunner;
+import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topology;
 import io.quorate.model.Verdict;
-import io.quorate.model.WriteOutage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -100,7 +100,7 @@ public final class TakeoverService {
                         description,
                         List.of(
                                 plan.pair().oldPrimary().isReadOnly()
-                                        ? WriteOutage.PRIMARY_WAS_READ_ONLY
+                                        ? FailureSummary.PRIMARY_WAS_READ_ONLY
                                         : "the primary was writable before the takeover")),
                 RecoveryKind.TAKEOVER,
                 currentTopology,
@@ -140,7 +140,7 @@ public final class TakeoverService {
             return earlyOutcome.get();
         }
         InstanceKey primary = failover.primary();
-        Instant requestedAt = services.tasks().instant();
+        Instant requestedAt = services.now();
         Supplier<Verdict> cancelBlockingRecoveries =
                 () -> runner.preempt(primary, command.topology().name(), RecoveryKind.PRIMARY);
         boolean isPrimaryReachable = command.topology()
@@ -156,8 +156,7 @@ public final class TakeoverService {
                         + CANCELLATION_TIMEOUT.toSeconds() + " s; retry when that recovery has finished");
             }
             rollbackTime.get().ifPresent(services.tasks()::sleep);
-            Optional<InstanceKey> successor =
-                    services.log().state().recoveries().successorSince(primary, requestedAt);
+            Optional<InstanceKey> successor = services.state().recoveries().successorSince(primary, requestedAt);
             if (successor.isPresent()) {
                 return notAttempted(successor.get() + " has replaced " + primary + " meanwhile");
             }
@@ -185,12 +184,10 @@ public final class TakeoverService {
         if (!command.isDryRun() && command.planId().isEmpty()) {
             return Optional.empty();
         }
-        if (failover.checkGates(
-                        services.log().state().recoveries(), services.tasks().instant())
-                instanceof Verdict.Objection objection) {
+        if (failover.checkGates(services.state().recoveries(), services.now()) instanceof Verdict.Objection objection) {
             return Optional.of(notAttempted(objection.reason()));
         }
-        RecoveryOutcome dryRun = failover.dryRun(services.log().state());
+        RecoveryOutcome dryRun = failover.dryRun(services.state());
         return dryRun instanceof Previewed previewed
                 ? outcomeFromPreview(command, previewed.preview())
                 : Optional.of(dryRun);

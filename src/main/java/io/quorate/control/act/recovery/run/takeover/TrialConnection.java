@@ -75,7 +75,7 @@ final class TrialConnection {
                     .runIfTimeoutSaved(
                             server,
                             () -> services.log().leadership().isLeader()
-                                            && Claims.recoveryOn(services.log().state(), primary)
+                                            && Claims.recoveryOn(services.state(), primary)
                                                     .isEmpty()
                                     ? tryAccounts(server, target, credentials.get(), settings, options)
                                     : Optional.empty());

@@ -48,33 +48,38 @@ class GtidOperationsTest {
 
     @Test
     void removesErrantGtidsWithReplicationStopped() {
-        assertThat(steps(plan(ERRANT_TOPOLOGY, new ForgetErrant(key("db2")))))
+        assertThat(steps(plan(ERRANT_TOPOLOGY, new ForgetErrant(key("db2"), /* isExportOptional= */ false))))
                 .containsExactly(
                         "db2: stop replication",
                         "db2: reset its binary logs and remove " + DB2_UUID + ":1-3 from gtid_executed",
                         "db2: start replication");
-        assertThat(steps(plan("db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3 stopped", new ForgetErrant(key("db2")))))
+        assertThat(steps(plan(
+                        "db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3 stopped",
+                        new ForgetErrant(key("db2"), /* isExportOptional= */ false))))
                 .containsExactly("db2: reset its binary logs and remove " + DB2_UUID + ":1-3 from gtid_executed");
     }
 
     @Test
     void refusesToRepairErrantGtidsOnMariaDbOrIfThereAreNone() {
-        PlanningResult planningResult = plan("db1 gtid=1-1000\n+ db2 gtid=1-1010", new ForgetErrant(key("db2")));
+        PlanningResult planningResult =
+                plan("db1 gtid=1-1000\n+ db2 gtid=1-1010", new ForgetErrant(key("db2"), /* isExportOptional= */ false));
         assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(steps(planningResult).get(0)).contains("no errant transactions");
-        assertThat(refusalCode(plan(ERRANT_TOPOLOGY, new ForgetErrant(key("db1")))))
+        assertThat(refusalCode(plan(ERRANT_TOPOLOGY, new ForgetErrant(key("db1"), /* isExportOptional= */ false))))
                 .isEqualTo(RefusalCode.NOT_A_REPLICA);
         assertThat(steps(plan("* mariadb\ndb1\n+ db2", new InjectErrant(key("db2"), 1000))))
                 .containsExactly(
                         "refused: db2:3306 is a MariaDB server; errant transactions are located and repaired only on"
                                 + " MySQL");
-        assertThat(refusalCode(plan("* mariadb\ndb1\n+ db2", new ForgetErrant(key("db2")))))
+        assertThat(refusalCode(
+                        plan("* mariadb\ndb1\n+ db2", new ForgetErrant(key("db2"), /* isExportOptional= */ false))))
                 .isEqualTo(RefusalCode.NO_GTID);
     }
 
     @Test
     void refusesToResetAMultiSourceReplica() {
-        PlanningResult planningResult = plan(ERRANT_TOPOLOGY + " also-from=db9", new ForgetErrant(key("db2")));
+        PlanningResult planningResult =
+                plan(ERRANT_TOPOLOGY + " also-from=db9", new ForgetErrant(key("db2"), /* isExportOptional= */ false));
         assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(steps(planningResult).get(0)).contains("db9:3306 on channel 'second'");
     }
@@ -82,7 +87,7 @@ class GtidOperationsTest {
     @Test
     void transactionsOfAnAncestorAreNotErrant() {
         String chainTopology = "db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3\n  + db3 gtid=1-995,db2:1-4,db3:7";
-        assertThat(steps(plan(chainTopology, new ForgetErrant(key("db3")))))
+        assertThat(steps(plan(chainTopology, new ForgetErrant(key("db3"), /* isExportOptional= */ false))))
                 .contains("db3: reset its binary logs and remove 00000000-0000-0000-0000-000000000003:7"
                         + " from gtid_executed");
     }

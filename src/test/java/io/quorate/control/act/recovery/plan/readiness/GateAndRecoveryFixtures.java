@@ -175,7 +175,12 @@ final class GateAndRecoveryFixtures {
 
     private static ReadinessEvaluator.Rules rules(Optional<String> hookError) {
         return new ReadinessEvaluator.Rules(
-                ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT, hookError, false, IsolationFencing.OFF);
+                ReadinessFixtures.RECOVER_ALL,
+                AnalysisSettings.DEFAULT,
+                hookError,
+                false,
+                IsolationFencing.OFF,
+                RewindForecast.Inputs.NONE);
     }
 
     private static ReadinessEvaluator evaluator(

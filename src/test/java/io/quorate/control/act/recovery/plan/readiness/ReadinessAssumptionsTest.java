@@ -103,7 +103,7 @@ class ReadinessAssumptionsTest {
                 .orElseThrow();
 
         assertThat(PersistedConflicts.asReplica(server)).hasSize(conflictsAsReplica);
-        assertThat(PersistedConflicts.asPrimary(server, /* usesSemiSync= */ true))
+        assertThat(PersistedConflicts.asPrimary(server, /* usesSemiSync= */ true, /* willBeMadeWritable= */ false))
                 .hasSize(conflictsAsPrimary);
     }
 

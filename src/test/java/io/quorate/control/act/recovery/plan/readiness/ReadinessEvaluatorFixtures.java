@@ -15,6 +15,7 @@ public final class ReadinessEvaluatorFixtures {
     }
 
     public static ReadinessEvaluator.Rules rules(RecoveryPolicy policy, AnalysisSettings analysis) {
-        return new ReadinessEvaluator.Rules(policy, analysis, Optional.empty(), false, IsolationFencing.OFF);
+        return new ReadinessEvaluator.Rules(
+                policy, analysis, Optional.empty(), false, IsolationFencing.OFF, RewindForecast.Inputs.NONE);
     }
 }

@@ -458,7 +458,12 @@ class ReadinessForecastTest {
         return Readiness.of(ReadinessFixtures.of(
                 HEALTHY,
                 new ReadinessEvaluator.Rules(
-                        policy, AnalysisSettings.DEFAULT, Optional.empty(), hasLagQuery, IsolationFencing.OFF),
+                        policy,
+                        AnalysisSettings.DEFAULT,
+                        Optional.empty(),
+                        hasLagQuery,
+                        IsolationFencing.OFF,
+                        RewindForecast.Inputs.NONE),
                 new RecoveryGate.GateState(false, List.of(), Map.of()),
                 Optional.of("node1")));
     }

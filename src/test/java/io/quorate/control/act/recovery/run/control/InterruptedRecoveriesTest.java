@@ -1,11 +1,11 @@
 package io.quorate.control.act.recovery.run.control;
 
-import io.quorate.consensus.audit.Audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.tags.MarkText;
 import io.quorate.control.act.operations.run.FakeServers;

@@ -1,7 +1,5 @@
 package io.quorate.control.act.recovery.run.takeover;
 
-import io.quorate.consensus.audit.Audit;
-import io.quorate.model.Verdict;
 import io.quorate.adapters.hooks.HookContext;
 import io.quorate.adapters.hooks.HookRunner;
 import io.quorate.adapters.hooks.HookSettings;
@@ -9,6 +7,7 @@ import io.quorate.adapters.hooks.HookSettingsFixtures;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.run.FakeServers;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -25,6 +24,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

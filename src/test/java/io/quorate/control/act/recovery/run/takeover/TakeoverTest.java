@@ -29,7 +29,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.model.WriteOutage;
+import io.quorate.service.api.WriteOutage;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,5 +1,10 @@
-package io.quorate.model;
+package io.quorate.service.api;
 
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryStep;
+import io.quorate.model.WallTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -15,9 +20,6 @@ import java.util.stream.Stream;
  * stored evidence and steps, so the wording of the sentences that this class matches is part of the stored format.
  */
 public final class WriteOutage {
-
-    /** The evidence of a takeover whose primary took no writes even before the takeover. */
-    public static final String PRIMARY_WAS_READ_ONLY = "the primary was read-only before the takeover";
 
     private static final Pattern MEASURED_OUTAGE =
             Pattern.compile(" is writable; writes were unavailable for (\\d{1,15}) ms");
@@ -48,7 +50,7 @@ public final class WriteOutage {
     /** A takeover measures its own outage. */
     private static Optional<Duration> ofTakeover(
             FailureSummary takeover, InstanceKey successor, List<RecoveryStep> steps) {
-        if (takeover.evidence().contains(PRIMARY_WAS_READ_ONLY)) {
+        if (takeover.evidence().contains(FailureSummary.PRIMARY_WAS_READ_ONLY)) {
             return Optional.empty();
         }
         return steps.stream()

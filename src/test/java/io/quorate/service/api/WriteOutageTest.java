@@ -1,7 +1,13 @@
-package io.quorate.model;
+package io.quorate.service.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryStep;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
