@@ -1,9 +1,9 @@
 package io.quorate.control.observe.readmodel;
 
-import java.util.Map;
 import io.quorate.control.diagnose.analysis.AnalysisChangelog;
 import io.quorate.model.Topology;
 import java.util.List;
+import java.util.Map;
 
 /** Test shorthands for {@link ViewPublisher}. */
 public final class ViewPublisherFixtures {

@@ -48,6 +48,9 @@ public final class SemiSyncRules {
     /** A commit that merely waits for a fast replica is gone at the next probe. */
     private static final Duration WAITING_COMMIT_DELAY = Duration.ofMillis(500);
 
+    /** Long enough for the replicas of a rolled back failover to connect again. */
+    private static final Duration RELEASE_PERIOD = Duration.ofMinutes(1);
+
     private SemiSyncRules() {}
 
     /** Whether the server is a replica that replicated at both probes, from the same source and with the same semi-sync. */
@@ -127,7 +130,8 @@ public final class SemiSyncRules {
         }
         if (server.semiSync().isBlockingCommits()) {
             // With GTIDs, the primary does not send again what a replica had received before its reconnect.
-            return !server.semiSync().hasTooFewReplicas() && facts.activity().hasReconnectedReplicaOf(key)
+            return !server.semiSync().hasTooFewReplicas()
+                            && (facts.activity().hasReconnectedReplicaOf(key) || hasJustRolledBack(facts))
                     ? Optional.of(new SemiSyncGoal.Released(key))
                     : Optional.empty();
         }
@@ -135,6 +139,14 @@ public final class SemiSyncRules {
                 .get(PendingSemiSync.class)
                 .filter(_ -> !facts.areRecoveriesDisabled() && facts.isInService(topology))
                 .map(pending -> new SemiSyncGoal.Inherited(key, pending.settings()));
+    }
+
+    /** A candidate never acknowledges the commits that it has fetched from another replica. */
+    private static boolean hasJustRolledBack(ServerFacts facts) {
+        return facts.state().recoveries().endedAttemptsSince(facts.key(), 0).stream()
+                .filter(attempt -> attempt.successor().isEmpty())
+                .anyMatch(attempt ->
+                        facts.now().isBefore(attempt.ended().orElseThrow().plus(RELEASE_PERIOD)));
     }
 
     /** Applies only to clusters with automatic failover, and to servers that a job has just restarted. */

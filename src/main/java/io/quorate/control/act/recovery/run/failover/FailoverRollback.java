@@ -82,9 +82,7 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
             // Report no changed servers, so that this recovery blocks the next recovery only briefly.
             state.progress.clearParticipants();
         }
-        if (result.isComplete() && !isReplaced && state.fencedCandidates.isEmpty()) {
-            return result.mayContinue().and(() -> new SkippedAcknowledgements(context, state).releaseCommits());
-        }
+
         return result.mayContinue();
     }
 }
