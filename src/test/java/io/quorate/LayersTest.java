@@ -293,7 +293,7 @@ class LayersTest {
                 StartReplica.unreachableSource StepProgress.result SurvivalForecast.remedyForLostReplicas
                 TakeoverCommand.planId Verdict.objection
  BlockPeriods.reason ClusterMap.clusterOf ClusterView.id ClusterView.recoveryRefusalReason FleetView.recordedClusterName
- ManagedProxy.cluster PeerResults.identity PublicationRecorder.findRecoveryUid PublicationRecorder.successor
+ ManagedProxy.cluster PeerResults.identity PublicationRecorder.findRecoveryUid PublicationRecorder.successor WriteFacts.writeProbeObstacle
  """;
         assertThat(classes.stream()
                         .filter(type -> type.getName().matches("io\\.quorate\\.(model|control)\\..*"))
