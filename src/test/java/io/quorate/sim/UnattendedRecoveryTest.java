@@ -530,10 +530,10 @@ class UnattendedRecoveryTest {
         });
     }
 
-    /** No client has seen either commit succeed. db3 has followed db1, so only db2's commit is proved to have reached none. */
+    /** db3 goes back to db1 and receives its commit, so only db2's commit can be proved to have reached no client. */
     @ParameterizedTest
-    @EnumSource(Flavor.class)
-    void thePrimaryIsReopenedIfItsCandidateHoldsOnlyUnacknowledgedCommits(Flavor flavor) {
+    @CsvSource({"MYSQL, false", "MARIADB, false", "MYSQL, true", "MARIADB, true"})
+    void thePrimaryIsReopenedIfItsCandidateHoldsOnlyUnacknowledgedCommits(Flavor flavor, boolean isWaitEndedByHand) {
         Consumer<Simulation> settings =
                 sim -> sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
         run(flavor, List.of("", "", ""), settings, script -> {
@@ -546,15 +546,23 @@ class UnattendedRecoveryTest {
             Write onPrimary = sim.network().addClient("first").write(sim.server("db1"));
             sim.await("the promotion", sim.server("db2")::isWritable);
             Write onCandidate = sim.network().addClient("second").write(sim.server("db2"));
+            if (isWaitEndedByHand) {
+                sim.sleep(Duration.ofMillis(100));
+                sim.server("db2").disableSemiSyncSource();
+            }
 
             sim.faults().endOutage("db1");
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             sim.faults().endOutage("db2");
             sim.sleep(SEVERAL_PROBES.multipliedBy(3));
 
-            assertThat(List.of(onPrimary, onCandidate)).noneMatch(Write::isAcknowledged);
-            script.awaitCluster("db1", "db3");
+            assertThat(onPrimary.isAcknowledged()).isFalse();
+            assertThat(onCandidate.isAcknowledged()).isEqualTo(isWaitEndedByHand);
             assertThat(sim.server("db2").isReadOnly()).isTrue();
+            assertThat(sim.server("db1").isWritable()).isEqualTo(!isWaitEndedByHand);
+            if (!isWaitEndedByHand) {
+                script.awaitCluster("db1", "db3");
+            }
         });
     }
 

@@ -15,7 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.PatternSyntaxException;
@@ -242,20 +241,5 @@ public record Setting(
                 "the name of a configured set",
                 text -> Optional.of(Map.of()),
                 (policy, cluster) -> getter.apply(policy));
-    }
-
-    private Setting edited(Consumer<Draft> change) {
-        Draft draft = new Draft();
-        change.accept(draft);
-        return new Setting(draft.label, draft.description, draft.keys, draft.expectation, draft.parser, draft.getter);
-    }
-
-    private final class Draft {
-        String label = Setting.this.label;
-        String description = Setting.this.description;
-        List<Key<?>> keys = Setting.this.keys;
-        String expectation = Setting.this.expectation;
-        Function<String, Optional<Map<Key<?>, Object>>> parser = Setting.this.parser;
-        BiFunction<ClusterPolicy, Cluster, Object> getter = Setting.this.getter;
     }
 }
