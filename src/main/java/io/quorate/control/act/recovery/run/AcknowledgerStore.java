@@ -61,7 +61,7 @@ public final class AcknowledgerStore {
                 context.records().put(change.get().primary(), change.get().record(), _ -> latestChange.equals(change));
     }
 
-    /** As {@link #propose}, but waits for the commit.  */
+    /** As {@link #propose}, but waits for the commit. */
     public Verdict commit(Optional<SemiSyncRoles> roles) {
         propose(roles);
         return context.tasks()

@@ -261,7 +261,7 @@ public final class IntentWriter {
         return latestCommit;
     }
 
-    /** Waits for the latest proposal.  */
+    /** Waits for the latest proposal. */
     public Verdict awaitCommit() {
         return context.tasks().await(latestCommit);
     }

@@ -197,7 +197,7 @@ public record PausedWrites(RecoveryContext context) {
         return context.state().recordOf(primary()).get(WritesToRestore.class);
     }
 
-    /** Records the writes to restore, and waits for the commit.  */
+    /** Records the writes to restore, and waits for the commit. */
     public Verdict commit(Instant since, boolean needsSemiSync) {
         RecoveryRecord own = history().recovery(context.request().uid()).orElseThrow();
         // Only the record of an interrupted attempt may still name the candidate that it has opened.

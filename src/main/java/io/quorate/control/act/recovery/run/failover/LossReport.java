@@ -138,7 +138,7 @@ final class LossReport {
         return risks.stream().map(CommitRisk::description).toList();
     }
 
-    /** Stores the tag, if there is a risk, and waits for the commit.  */
+    /** Stores the tag, if there is a risk, and waits for the commit. */
     Verdict commit() {
         Optional<LostCommits> loss = risks.stream()
                 .map(CommitRisk::certainty)
