@@ -11,6 +11,7 @@ import io.quorate.model.IncompleteData;
 import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.findings.Finding;
 import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimCloning;
@@ -413,6 +414,39 @@ class ErasureTest {
             operator.rebuild("db2", "db1", Consent.ERASE);
 
             assertNeverErased(sim, sim.server("db2"));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL,true", "MARIADB,true", "MYSQL,false", "MARIADB,false"})
+    void aFailedCopyIsCriticalIfItHoldsDataThatItsPrimaryHasLost(Flavor flavor, boolean losesData) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2");
+            stop(sim, "db2");
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.STOP_REPLICATION
+                                    && SimCloning.erasures(sim.server("db2")) > 0,
+                            () -> {
+                                if (losesData) {
+                                    sim.faults()
+                                            .reuseAddress("db1", /* keepsServerId= */ false)
+                                            .setReadOnly(false);
+                                } else {
+                                    sim.faults().kill("db1");
+                                    sim.faults().restart("db1", /* isWritable= */ true, 0);
+                                    sim.server("db2").commitErrantTransaction();
+                                }
+                            });
+
+            operator.rebuild("db2", "db1", Consent.ERASE);
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            List<String> codes = sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster("db2")).stream()
+                    .map(Finding::code)
+                    .toList();
+            assertThat(codes).contains("copy_failed");
+            assertThat(codes.contains("primary_identity_changed")).isEqualTo(losesData);
         });
     }
 

@@ -13,6 +13,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
@@ -175,7 +176,7 @@ final class FinalStateChecks {
 
     /**
      * Whether the leader has recorded why there is no primary: the last recovery of a primary failed with an
-     * error, or a diagnosis is blocked or not actionable.
+     * error, a diagnosis is blocked or not actionable, or another server is reported at the primary's address.
      */
     private boolean isRefusalRecorded(SimNode leader) {
         if (isRestartedPrimaryLeftReadOnly() || tagsOf(cluster.newestPrimary()).containsKey(IsolationFence.TAG)) {
@@ -194,6 +195,10 @@ final class FinalStateChecks {
             return true;
         }
         for (ClusterView view : viewsOf(leader)) {
+            if (leader.services().ports().findings().ofCluster(view).stream()
+                    .anyMatch(finding -> finding.code().equals(FindingCode.PRIMARY_IDENTITY_CHANGED.apiName()))) {
+                return true;
+            }
             for (Diagnosis diagnosis : view.diagnoses()) {
                 if (view.recoveryRefusalReason(diagnosis.key()).isPresent()
                         || (diagnosis.code() != DiagnosisCode.NO_PROBLEM && !diagnosis.isActionable())) {

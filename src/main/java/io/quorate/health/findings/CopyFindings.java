@@ -1,14 +1,17 @@
 package io.quorate.health.findings;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The findings for a server that a copy or a rewind is changing, or has failed to change. */
@@ -29,11 +32,57 @@ final class CopyFindings {
 
     /** Adds the cluster's copies to its findings, in place of the findings that a running copy explains. */
     static void addTo(List<DraftFinding> findings, ClusterFacts facts) {
-        Stream.concat(
-                        facts.topology().members().stream().filter(server -> !facts.isLeftBehind(server.key())),
-                        facts.leftBehind().stream().map(server -> server.member()))
+        servers(facts)
                 .forEach(server ->
                         server.record().get(PendingCopy.class).ifPresent(copy -> add(findings, facts, server, copy)));
+    }
+
+    /**
+     * Reports the copies whose primary was replaced by a server without their data. No diagnosis shows that, because a
+     * recipient belongs to no topology of that primary until it is attached.
+     */
+    static List<DraftFinding> ofReplacedPrimaries(ClusterFacts facts, Function<InstanceKey, Optional<Member>> fleet) {
+        return servers(facts)
+                .filter(server -> !server.isReplica())
+                .flatMap(server -> server.record().get(PendingCopy.class).map(PendingCopy::request).stream()
+                        .filter(request -> !facts.statuses().isFenced(request.below()))
+                        .filter(request -> fleet.apply(request.below())
+                                .filter(primary -> lacksCopiedTransactions(primary, server, request))
+                                .isPresent())
+                        .map(request -> facts.finding(
+                                FindingCode.PRIMARY_IDENTITY_CHANGED,
+                                server,
+                                "The server at " + request.below() + " lacks transactions that " + server.key()
+                                        + " has copied from that address",
+                                Actions.showServer("Do not erase " + server.key()
+                                        + ", which may hold the only copy of the data. Restore the data of "
+                                        + request.below() + ", or use " + server.key() + " as the primary."))))
+                .toList();
+    }
+
+    private static boolean lacksCopiedTransactions(Member primary, Member recipient, PendingCopy.Request request) {
+        if (!primary.isLastCheckValid() || primary.isReplica()) {
+            return false;
+        }
+        // An earlier probe of the same server may lack transactions that it has written since.
+        return request.source()
+                .filter(source -> !source.isSameServer(primary))
+                .flatMap(source -> recipient
+                        .instance()
+                        .flatMap(Instance::executedGtids)
+                        .map(held -> UnreplicatedTransactions.writtenBy(held, source.serverUuid(), source.serverId())))
+                .map(copied -> primary.instance()
+                        .flatMap(Instance::executedGtids)
+                        .map(copied::subtract)
+                        .orElse(copied))
+                .filter(missing -> !missing.isEmpty())
+                .isPresent();
+    }
+
+    private static Stream<Member> servers(ClusterFacts facts) {
+        return Stream.concat(
+                facts.topology().members().stream().filter(server -> !facts.isLeftBehind(server.key())),
+                facts.leftBehind().stream().map(server -> server.member()));
     }
 
     private static void add(List<DraftFinding> findings, ClusterFacts facts, Member server, PendingCopy copy) {

@@ -213,6 +213,7 @@ public final class LiveFindings implements FindingQueries {
                 now);
         List<DraftFinding> drafts = new ArrayList<>(ClusterRules.evaluate(facts));
         drafts.addAll(ProxyFindings.evaluate(readModel.proxies().ofCluster(cluster.alias()), facts));
+        drafts.addAll(CopyFindings.ofReplacedPrimaries(facts, view::member));
         drafts.addAll(LossFindings.evaluate(facts, index.history()));
         drafts.addAll(DiscardFindings.evaluate(facts, view.state().metadata().discardRecords()));
         drafts.addAll(jobFindings.evaluate(facts, view.state().jobRegistry()));
