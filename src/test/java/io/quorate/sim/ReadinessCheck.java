@@ -173,7 +173,9 @@ final class ReadinessCheck {
                             forecast.obstacle().isPresent() && !dependsOnLastCommit && !hasFreshCopy && !hasFreshLeader)
                     .filter(recovery -> forecast.successor().isEmpty()
                             || recovery.result()
-                                    .filter(RecoveryRecord.Result::isSuccessful)
+                                    // A later probe can make a recovery successful whose commits waited as forecast.
+                                    .filter(result -> result.isSuccessful()
+                                            && result.blockedCommitsIndex().isEmpty())
                                     .isPresent())
                     .flatMap(RecoveryRecord::successor)
                     .map(promotedServer -> promotedServer + " was promoted");
