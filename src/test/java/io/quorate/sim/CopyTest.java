@@ -138,6 +138,24 @@ class CopyTest {
         return ((OperationReport.Refused) report).refusal().code();
     }
 
+    @Test
+    void aCopyThatEndsWhileTheLeaseIsUnconfirmedIsFinishedByTheNextLeader() {
+        Simulation.run(sim -> {
+            startWithEmptyServer(sim, Flavor.MARIADB);
+
+            var _ = beginAdding(sim);
+            sim.await("the copy", () -> phase(sim, "db4").isPresent());
+            sim.sleep(SimCloning.CLONE_TIME.minusMillis(400));
+            sim.faults().suspendLease(Duration.ofMillis(800));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.START_REPLICATION,
+                            () -> sim.faults().isolateLeader(Duration.ofSeconds(10)));
+
+            assertEndsAsReplica(sim, "db4", "db1");
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({"MYSQL,true", "MYSQL,false", "MARIADB,true", "MARIADB,false"})
     void aCopySurvivesTheLossOfTheLeaderAtEveryStep(Flavor flavor, boolean crashes) {

@@ -62,6 +62,6 @@ final class CopyHookRun extends RejoinRun {
                     + "; a hook must restore the data and its GTID position");
         }
         // The next leader could not tell a finished copy from a server that someone else has attached.
-        var _ = tracker.recordPhase(Phase.ATTACHING);
+        Commits.require(tracker.recordPhase(Phase.ATTACHING), "");
     }
 }

@@ -224,11 +224,11 @@ final class CopyTracker {
         mayHaveChangedData = true;
     }
 
-    /** Blocks until the commit. */
+    /** Blocks until the commit. Like a step, it waits for a lease that is unconfirmed. */
     Outcome recordPhase(Phase phase) {
         PendingCopy copy = current.orElseThrow().with(phase, 100);
         current = Optional.of(copy);
-        return mayWrite(copy)
+        return ownership.awaitDecision(services.tasks()).isAllowed() && mayWrite(copy)
                 ? await(put(copy))
                 : Outcome.refused("its tag " + PendingCopy.TAG + " can no longer be written");
     }
