@@ -451,6 +451,34 @@ class ErasureTest {
     }
 
     @Test
+    void anInterruptedRewindIsCriticalIfItHoldsDataThatItsPrimaryHasLost() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            start(sim, "db2");
+            failOver(sim, "db2");
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+            sim.sleep(Duration.ofSeconds(3));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> sim.state()
+                                    .recordOf(sim.key("db1"))
+                                    .get(PendingCopy.class)
+                                    .filter(copy -> copy.phase() == PendingCopy.Phase.RESETTING)
+                                    .isPresent(),
+                            () -> sim.faults()
+                                    .reuseAddress("db2", /* keepsServerId= */ false)
+                                    .setReadOnly(false));
+
+            operator.rewind("db1", "db2", /* confirms= */ true);
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster("db1")))
+                    .extracting(Finding::code)
+                    .contains("primary_identity_changed");
+        });
+    }
+
+    @Test
     void noServerIsErasedWhileItsRestartedDonorIsAboutToWaitForIt() {
         run(Flavor.MYSQL, (sim, operator) -> {
             sim.configure(DurabilityKeys.DURABILITY, "lossless");

@@ -3,10 +3,13 @@ package io.quorate.health.findings;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.copy.CopySource;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,45 +41,55 @@ final class CopyFindings {
     }
 
     /**
-     * Reports the copies whose primary was replaced by a server without their data. No diagnosis shows that, because a
+     * Reports the copies and rewinds whose primary was replaced by a server without their data. No diagnosis shows that, because a
      * recipient belongs to no topology of that primary until it is attached.
      */
     static List<DraftFinding> ofReplacedPrimaries(ClusterFacts facts, Function<InstanceKey, Optional<Member>> fleet) {
-        return servers(facts)
-                .filter(server -> !server.isReplica())
-                .flatMap(server -> server.record().get(PendingCopy.class).map(PendingCopy::request).stream()
-                        .filter(request -> !facts.statuses().isFenced(request.below()))
-                        .filter(request -> fleet.apply(request.below())
-                                .filter(primary -> lacksCopiedTransactions(primary, server, request))
-                                .isPresent())
-                        .map(request -> facts.finding(
-                                FindingCode.PRIMARY_IDENTITY_CHANGED,
-                                server,
-                                "The server at " + request.below() + " lacks transactions that " + server.key()
-                                        + " has copied from that address",
-                                Actions.showServer("Do not erase " + server.key()
-                                        + ", which may hold the only copy of the data. Restore the data of "
-                                        + request.below() + ", or use " + server.key() + " as the primary."))))
-                .toList();
+        List<DraftFinding> findings = new ArrayList<>();
+        for (Member server :
+                servers(facts).filter(server -> !server.isReplica()).toList()) {
+            server.record()
+                    .get(PendingCopy.class)
+                    .flatMap(copy -> fleet.apply(copy.request().below())
+                            .filter(primary ->
+                                    !facts.statuses().isFenced(primary.key()) && hasLostDataOf(primary, server, copy)))
+                    .ifPresent(primary -> findings.add(facts.finding(
+                            FindingCode.PRIMARY_IDENTITY_CHANGED,
+                            server,
+                            "The server at " + primary.key() + " lacks transactions that the primary at that address"
+                                    + " had, and that " + server.key() + " holds",
+                            Actions.showServer("Do not erase " + server.key()
+                                    + ", which may hold the only copy of the data. Restore the data of "
+                                    + primary.key() + ", or use " + server.key() + " as the primary."))));
+        }
+        return findings;
     }
 
-    private static boolean lacksCopiedTransactions(Member primary, Member recipient, PendingCopy.Request request) {
+    private static boolean hasLostDataOf(Member primary, Member recipient, PendingCopy copy) {
         if (!primary.isLastCheckValid() || primary.isReplica()) {
             return false;
         }
         // An earlier probe of the same server may lack transactions that it has written since.
-        return request.source()
+        return copy.request()
+                .source()
                 .filter(source -> !source.isSameServer(primary))
-                .flatMap(source -> recipient
-                        .instance()
+                .flatMap(source -> sharedGtids(source, recipient, copy))
+                .map(shared -> primary.instance()
                         .flatMap(Instance::executedGtids)
-                        .map(held -> UnreplicatedTransactions.writtenBy(held, source.serverUuid(), source.serverId())))
-                .map(copied -> primary.instance()
-                        .flatMap(Instance::executedGtids)
-                        .map(copied::subtract)
-                        .orElse(copied))
+                        .map(shared::subtract)
+                        .orElse(shared))
                 .filter(missing -> !missing.isEmpty())
                 .isPresent();
+    }
+
+    /** Transactions of the recipient that its future source is known to have had. */
+    private static Optional<GtidSet> sharedGtids(CopySource source, Member recipient, PendingCopy copy) {
+        return copy.isRewind()
+                ? Optional.of(copy.baseline().gtids())
+                : recipient
+                        .instance()
+                        .flatMap(Instance::executedGtids)
+                        .map(held -> UnreplicatedTransactions.writtenBy(held, source.serverUuid(), source.serverId()));
     }
 
     private static Stream<Member> servers(ClusterFacts facts) {
