@@ -179,7 +179,9 @@ class CopyTest {
                 sim.faults().cancelPendingFaults();
 
                 if (phase(sim, "db4").isEmpty() && SimCloning.erasures(sim.server("db4")) == 0) {
-                    assertThat(tags(sim, "db4")).as("the request was lost").isEmpty();
+                    // The request was lost. A setting that it has changed is restored once its lock has expired.
+                    sim.sleep(Duration.ofSeconds(30));
+                    assertThat(tags(sim, "db4")).isEmpty();
                 } else {
                     assertEndsAsReplica(sim, "db4", "db1");
                     assertThat(SimCloning.erasures(sim.server("db4"))).isEqualTo(1);
