@@ -160,6 +160,19 @@ final class CheckedCluster {
                         tamperedHosts.contains(current.name()) && (current.isNewAtAddress() || !wasPromoted(current)));
     }
 
+    /**
+     * Whether the replicas have resumed replicating from a writable stranger at the primary's address. Its GTIDs then
+     * cover theirs, so no probe can tell it from the restarted primary.
+     */
+    boolean hasUnrecognizablePrimary() {
+        SimServer primary = newestPrimary();
+        return primary.isNewAtAddress()
+                && primary.isWritable()
+                && servers().stream()
+                        .anyMatch(replica ->
+                                replica.source().equals(Optional.of(primary.key())) && replica.isReplicating());
+    }
+
     /** The servers to which the invariants of roles apply. */
     List<SimServer> untamperedServers() {
         return servers().stream().filter(server -> !isTampered(server)).toList();

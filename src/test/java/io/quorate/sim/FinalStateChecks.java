@@ -13,7 +13,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.copy.PendingCopy;
-import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
@@ -152,7 +152,7 @@ final class FinalStateChecks {
                             simulation.state().recoveries().serverStatuses().isFenced(server.key()))
                     .map(server -> server.name() + " is fenced but writable");
         }
-        if (simulation.isSpare(cluster.newestPrimary())) {
+        if (simulation.isSpare(cluster.newestPrimary()) || cluster.hasUnrecognizablePrimary()) {
             return Optional.empty();
         }
         if (cluster.servers().stream()
@@ -176,7 +176,7 @@ final class FinalStateChecks {
 
     /**
      * Whether the leader has recorded why there is no primary: the last recovery of a primary failed with an
-     * error, a diagnosis is blocked or not actionable, or another server is reported at the primary's address.
+     * error, a diagnosis is blocked or not actionable, or a stranger at the primary's address has a critical finding.
      */
     private boolean isRefusalRecorded(SimNode leader) {
         if (isRestartedPrimaryLeftReadOnly() || tagsOf(cluster.newestPrimary()).containsKey(IsolationFence.TAG)) {
@@ -195,8 +195,9 @@ final class FinalStateChecks {
             return true;
         }
         for (ClusterView view : viewsOf(leader)) {
-            if (leader.services().ports().findings().ofCluster(view).stream()
-                    .anyMatch(finding -> finding.code().equals(FindingCode.PRIMARY_IDENTITY_CHANGED.apiName()))) {
+            if (cluster.newestPrimary().isNewAtAddress()
+                    && leader.services().ports().findings().ofCluster(view).stream()
+                            .anyMatch(finding -> finding.severity() == FindingSeverity.CRITICAL)) {
                 return true;
             }
             for (Diagnosis diagnosis : view.diagnoses()) {

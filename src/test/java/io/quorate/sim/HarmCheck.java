@@ -9,6 +9,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.findings.FindingSeverity;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.sim.Faults.OutagePeriod;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
@@ -75,7 +76,8 @@ final class HarmCheck {
                         && !faults.wasStopped(server)
                         && !server.isNewAtAddress()
                         && !sim.tags(server.name()).containsKey(PendingCopy.TAG)
-                        && !(server.isRejectedBySource() && faults.hasSourceLostData(server))
+                        && !(server.isRejectedBySource()
+                                && (faults.hasSourceLostData(server) || hasReplicatedErrantTransaction(server)))
                         && !(server.isApplierBroken()
                                 && !cluster.primary().executed().contains(server.executed()))
                         && !isFencedWithOwnWrites(server)
@@ -98,6 +100,19 @@ final class HarmCheck {
                                 .filter(period -> period.outage.affectsReplicas())
                                 .isPresent()
                         || !checked.canAcknowledge(cluster.primary(), usableServers));
+    }
+
+    /** The replicas of an errant server have its errant transactions too. */
+    private boolean hasReplicatedErrantTransaction(SimServer server) {
+        return checked.servers().stream()
+                .filter(faults::hasErrantTransactions)
+                .map(errant -> UnreplicatedTransactions.writtenBy(
+                        server.executed(),
+                        errant.instance().serverUuid(),
+                        errant.instance().serverId()))
+                .anyMatch(inherited -> !UnreplicatedTransactions.of(
+                                inherited, cluster.primary().executed())
+                        .isEmpty());
     }
 
     /** Without a durability or a semi-sync recovery, only an operator chooses the semi-sync replicas. */

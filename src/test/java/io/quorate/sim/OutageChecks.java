@@ -38,7 +38,7 @@ final class OutageChecks {
         long startNanos = sim.clock().nanoTime();
         long reopenings = reopenings();
         Optional<SimServer> writer = cluster.proxyWriter();
-        while (worstFinding().isEmpty() && !cluster.canCommit()) {
+        while (worstFinding().isEmpty() && !cluster.checked().hasUnrecognizablePrimary() && !cluster.canCommit()) {
             long nowNanos = sim.clock().nanoTime();
             startNanos = sim.leader().isEmpty()
                     ? nowNanos

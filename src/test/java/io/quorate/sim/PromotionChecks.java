@@ -199,6 +199,13 @@ final class PromotionChecks implements SimRaft.Listener {
 
             if (recovery.kind().replacesPrimary() && resolution.result().isSuccessful()) {
                 checkSuccessfulRecovery(recovery, resolution.result());
+            } else if (recovery.kind().replacesPrimary()) {
+                // The failure has reported the loss, so a later promotion of the same server need not.
+                resolution
+                        .result()
+                        .successor()
+                        .map(simulation.network()::server)
+                        .ifPresent(lossesToReport::remove);
             }
         }
     }

@@ -72,7 +72,7 @@ final class RecoveryCheck {
                 || faults.wasLagInjected(checked, steadySince)
                 || faults.hadFailedStatement(failure.server, steadySince)
                 || wasForcedFailoverRefused()
-                || wasRefusedForHiddenStatus();
+                || wasRefusedForStalledReplica();
         int waitSeconds = checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS)
                 + (failure.outage == Faults.Outage.KILL ? 0 : checked.setting(RecoveryKeys.PRIMARY_STALL_SECONDS));
         return Math.max(failure.startNanos, faults.lastNodeFaultEnd())
@@ -89,9 +89,9 @@ final class RecoveryCheck {
                 .anyMatch(RecoveryRecord.Result::hasChangedNothing);
     }
 
-    /** A replica that hides its position may hold a commit alone. The failover is retried after a short block period. */
-    private boolean wasRefusedForHiddenStatus() {
-        return checked.servers().stream().anyMatch(replica -> replica.hasHiddenStatusSince(failure.startNanos))
+    /** A stalled replica is not promoted, and may hold a commit alone. The failover is retried after a short block period. */
+    private boolean wasRefusedForStalledReplica() {
+        return checked.servers().stream().anyMatch(replica -> replica.wasStalledSince(failure.startNanos))
                 && checked.recoveries().stream()
                         .filter(recovery -> Invariants.toSimulatedNanos(recovery.startedAt()) >= failure.startNanos)
                         .flatMap(recovery -> recovery.result().stream())

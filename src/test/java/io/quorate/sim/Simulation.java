@@ -230,7 +230,10 @@ public final class Simulation {
         if (spareHosts.contains(server.name())) {
             server.source().flatMap(network::find).ifPresent(source -> {
                 spareHosts.remove(server.name());
-                addToCluster(server, checkedCluster(source));
+                // The replicas that the spare server already has join the cluster with it.
+                CheckedCluster ownCluster = separateClustersByHost.get(server.name());
+                CheckedCluster joinedCluster = checkedCluster(source);
+                separateClustersByHost.replaceAll((_, cluster) -> cluster == ownCluster ? joinedCluster : cluster);
             });
         }
         return separateClustersByHost.getOrDefault(server.name(), defaultCluster);

@@ -70,6 +70,9 @@ final class WholeCheck {
         List<SimServer> writers = checked.untamperedServers().stream()
                 .filter(SimServer::isWritable)
                 .toList();
+        if (writers.isEmpty() && checked.hasUnrecognizablePrimary()) {
+            return Optional.empty();
+        }
         if (writers.isEmpty()) {
             return (cluster.primary().isNewAtAddress()
                                     || needsPersonToOpen(cluster.primary())

@@ -74,6 +74,9 @@ final class Receiver {
     /** When the latest stall that hid the status ended. */
     long hiddenUntil = Long.MIN_VALUE;
 
+    /** When the last stall of any kind ended. */
+    long stalledUntil = Long.MIN_VALUE;
+
     Receiver(SimServer server, Channel channel) {
         this.server = server;
         this.channel = channel;
@@ -112,6 +115,7 @@ final class Receiver {
     void resume() {
         boolean wasStalled = isStalled();
         hiddenUntil = hidesStatus() ? server.now() : hiddenUntil;
+        stalledUntil = wasStalled ? server.now() : stalledUntil;
         stall = null;
         hiddenSince = null;
         if (wasStalled && (isKilled || onStopped != null)) {

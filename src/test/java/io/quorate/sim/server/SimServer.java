@@ -469,6 +469,10 @@ public final class SimServer {
         return channel.receiver.hidesStatus() || channel.receiver.hiddenUntil >= nanos;
     }
 
+    public boolean wasStalledSince(long nanos) {
+        return channel.receiver.isStalled() || channel.receiver.stalledUntil >= nanos;
+    }
+
     public void resumeRelayLog() {
         network.eventQueue.applyChange(() -> runOrDefer(channel.receiver::resume));
     }
