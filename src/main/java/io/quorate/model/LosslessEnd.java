@@ -143,8 +143,10 @@ public record LosslessEnd(
         return (wereReleased || hasDiedWaiting) && includes(atStart, errant) ? Evidence.PROVEN : Evidence.UNKNOWN;
     }
 
+    /** On MariaDB, a later position does not show that the primary had a transaction that another server wrote. */
     private static boolean includes(Optional<GtidSet> set, GtidSet transactions) {
-        return set.filter(gtids -> gtids.getClass() == transactions.getClass() && gtids.contains(transactions))
+        return set.filter(gtids -> gtids.getClass() == transactions.getClass()
+                        && UnreplicatedTransactions.of(transactions, gtids).isEmpty())
                 .isPresent();
     }
 

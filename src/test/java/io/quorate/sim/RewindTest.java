@@ -360,6 +360,22 @@ class RewindTest {
         });
     }
 
+    /** On MariaDB, the primary's position lies beyond the sequence number of such a transaction. */
+    @Test
+    void theProofOfAFailedPrimaryDoesNotCoverATransactionOfAnotherServer() {
+        afterFailover("lossless", "never", () -> {
+            restartOldPrimary();
+            sim.await("the proof", () -> evidence() == Evidence.PROVEN);
+            Member returned = sim.awaitLeader().view().member(oldPrimary.key()).orElseThrow();
+            GtidSet foreign =
+                    GtidSet.parse(flavor == Flavor.MARIADB ? "0-99-2" : "99999999-9999-9999-9999-999999999999:2");
+
+            assertThat(LosslessEnd.wereUnacknowledged(
+                            returned, foreign, successor().instance()))
+                    .isEqualTo(Evidence.UNKNOWN);
+        });
+    }
+
     private Evidence evidence() {
         Member returned = sim.awaitLeader().view().member(oldPrimary.key()).orElseThrow();
         GtidSet errant =
