@@ -177,8 +177,10 @@ final class Channel {
             return;
         }
         if (relayLog.isEmpty() && receiver.isStopped()) {
-            applier.stop(() -> positioning = Positioning.MARIADB_GTID);
-            execution.succeed();
+            applier.stop(() -> {
+                positioning = Positioning.MARIADB_GTID;
+                execution.complete(() -> start(ReplicationThreads.SQL, null));
+            });
         } else if (relayLog.isEmpty() || server.now() >= deadline) {
             execution.succeed();
         } else {

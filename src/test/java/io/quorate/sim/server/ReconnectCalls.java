@@ -103,6 +103,7 @@ final class ReconnectCalls {
                     Statement.Kind.START_REPLICATION,
                     "apply the relay logs without GTIDs",
                     (server, execution) -> server.channel.runWhenIdle(() -> server.channel.applyRelayLogs(execution)));
+            return;
         }
         connection.executeOnChannel(
                 Statement.Kind.START_REPLICATION,

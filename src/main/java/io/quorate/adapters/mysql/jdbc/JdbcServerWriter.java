@@ -85,11 +85,11 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     @Override
     public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
         call(callTimeout, connection -> {
-            if (threads == ReplicationThreads.SQL) {
-                new StoppedRelayLogs(this::readStatus, commands, channel)
-                        .applyIfRecoverable(connection, CallDeadline.shorter(RELAY_LOG_WAIT, callTimeout.dividedBy(2)));
-            }
-            return commands.start(connection, channel, threads);
+            boolean isStarted = threads == ReplicationThreads.SQL
+                    && new StoppedRelayLogs(this::readStatus, commands, channel)
+                            .applyIfRecoverable(
+                                    connection, CallDeadline.shorter(RELAY_LOG_WAIT, callTimeout.dividedBy(2)));
+            return isStarted || commands.start(connection, channel, threads);
         });
     }
 

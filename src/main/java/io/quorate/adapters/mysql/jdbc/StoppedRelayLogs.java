@@ -23,16 +23,20 @@ record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationComm
             "SELECT @@gtid_slave_pos AS applied, @@gtid_ignore_duplicates AS ignores_duplicates,"
                     + " @@slave_parallel_threads > 0 AND @@slave_parallel_mode <> 'none' AS is_parallel";
 
-    /** After the timeout, the SQL thread goes on and GTIDs stay off, because turning them on would delete the rest. A delay stays. */
-    void applyIfRecoverable(Session session, Duration timeout) throws SQLException {
+    /**
+     * After the timeout, the SQL thread goes on and GTIDs stay off, because turning them on would delete the rest. A delay stays.
+     *
+     * @return whether the SQL thread was started. No further start may follow, because other work may own the server after the wait
+     */
+    boolean applyIfRecoverable(Session session, Duration timeout) throws SQLException {
         if (!commands.isMariaDb(session)) {
-            return;
+            return false;
         }
         ReplicationStatus status = statusSource.read(session);
         ReplicationChannel stopped = status.channel(channel).orElse(null);
         if (stopped == null
                 || status.executed().filter(stopped::hasRecoverableRelayLogs).isEmpty()) {
-            return;
+            return false;
         }
         Row variables = session.query(VARIABLES).getFirst();
         if (variables.isYes("ignores_duplicates")
@@ -50,6 +54,7 @@ record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationComm
             IF MASTER_GTID_WAIT(%5$s, %6$s) = 0 THEN
             STOP SLAVE %1$s SQL_THREAD;
             CHANGE MASTER %1$s TO MASTER_USE_GTID = %7$s%4$s;
+            START SLAVE %1$s SQL_THREAD;
             END IF;
             END""".formatted(
                         SqlText.quote(channel),
@@ -63,6 +68,7 @@ record StoppedRelayLogs(RelayLogDrain.StatusSource statusSource, ReplicationComm
                         row.flatMap(options -> options.text("using_gtid"))
                                 .filter("current_pos"::equalsIgnoreCase)
                                 .orElse("slave_pos")));
+        return true;
     }
 
     /**

@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,25 @@ class StoppedRelayLogsIT {
 
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(rows()).contains("1,2,3,4"));
+    }
+
+    /** A failover can take the replica over during the wait. */
+    @Test
+    void doesNotStartAThreadAgainThatHasStoppedDuringTheWait() throws Exception {
+        stopWithBacklog(ServerDistribution.MARIADB_11_4, "Slave_Pos", 0);
+        replica.execute("SET sql_log_bin = 0", "RENAME TABLE d.t TO d.away");
+        CompletableFuture<?> repair = CompletableFuture.runAsync(
+                () -> {
+                    await().until(() -> status("Last_SQL_Errno").equals(Optional.of("1146")));
+                    replica.execute("SET sql_log_bin = 0", "RENAME TABLE d.away TO d.t");
+                },
+                task -> Thread.ofVirtual().start(task));
+
+        startSqlThread();
+
+        repair.get();
+        assertThat(status("Slave_SQL_Running")).contains("No");
+        assertThat(rows()).contains("1");
     }
 
     @ParameterizedTest
