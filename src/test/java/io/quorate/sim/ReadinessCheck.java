@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.recovery.plan.KnownLossPolicy;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.IncompleteData;
@@ -223,11 +224,22 @@ final class ReadinessCheck {
     private boolean dependsOnLag() {
         return cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
                 || cluster.checked().policy().recovery().constraints().refusesKnownLoss()
+                || needsConsentForUnreceivedCommits()
                 // A delayed replica that receives nothing more applies the commits that could not be copied from it.
                 || (forecast.obstacle().isPresent()
                         && cluster.checked().servers().stream().anyMatch(SimServer::isDelayed))
                 // While its guarantee is suspended, a lossless cluster refuses a known loss too.
                 || (cluster.checked().isLossless() && !forecast.maxLoss().equals(Optional.of(MaxLoss.NONE)));
+    }
+
+    /** By default, only an operator may give up commits that the replicas were too far behind to receive. */
+    private boolean needsConsentForUnreceivedCommits() {
+        return cluster.checked().policy().recovery().constraints().knownLoss() == KnownLossPolicy.ASK
+                && successor().isEmpty()
+                && simulation.network().writes().stream()
+                        .filter(write -> write.server() == primary && write.isAcknowledged())
+                        .anyMatch(write -> cluster.checked().servers().stream()
+                                .noneMatch(server -> server != primary && server.hasReceived(write)));
     }
 
     /** On MariaDB, a silent primary can block the stop of a semi-sync replica, or of one that got no forced reconnect. */
