@@ -12,6 +12,7 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.UncomparedGtids;
 import io.quorate.model.intent.WritesToRestore;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -60,6 +61,8 @@ class LeftoverCandidatesTest {
             sim.faults().beforeStatement(on("db2", Kind.CHANGE_CHANNEL), script::crashLeader);
             sim.faults().kill("db1");
             sim.await("the leader's death", () -> sim.leader().isEmpty());
+            // The rollback restarts db3 in parallel, and that statement may be the first or the second to arrive.
+            sim.server("db3").startReplication(ReplicationThreads.BOTH);
             sim.faults().restart("db1", /* isWritable= */ true, 0);
             Write write = script.commit("db1");
             sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
@@ -638,7 +641,7 @@ class LeftoverCandidatesTest {
 
     @ParameterizedTest
     @CsvSource({"MYSQL, true", "MYSQL, false", "MARIADB, true"})
-    void anUnreachableReplicaLeavesThatRestartInDoubtUnlessThePrimarySyncsItsCommits(Flavor flavor, boolean syncs) {
+    void anUnreachableReplicaIsInDoubtAfterThatRestartUnlessThePrimarySyncsItsCommits(Flavor flavor, boolean syncs) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();
             sim.addCluster("db1", "db2", "db3");
@@ -660,7 +663,9 @@ class LeftoverCandidatesTest {
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             sim.sleep(SEVERAL_PROBES);
-            assertThat(sim.server("db1").isReplicating()).isEqualTo(syncs);
+            assertThat(sim.server("db1").isReplicating()).isTrue();
+            assertThat(sim.state().recordOf(sim.key("db3")).has(UncomparedGtids.class))
+                    .isEqualTo(!syncs);
         });
     }
 
