@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryCost.Reason;
 import io.quorate.model.RecoveryCost.Verdict;
@@ -11,11 +12,15 @@ import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.WaitEnd;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +118,29 @@ class RecoveryCostTest {
                     assertThat(cost(sim).reason()).isEqualTo(Reason.OLD_PRIMARY_COMPARED);
                     assertThat(sim.server("db1").isReplicating()).isTrue();
                 });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aProbeFromBeforeThePolicyDisabledSemiSyncProvesNothing(Flavor flavor) {
+        lossless(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.SET_SEMI_SYNC
+                                    && statement.server().name().equals("db1"),
+                            sim.faults()::transferLeadership);
+            String clusterId =
+                    sim.checkedCluster(sim.server("db1")).entry().orElseThrow().id();
+            sim.commit(new ClusterChange.SetPolicy(clusterId, false, new TreeMap<>(Map.of("durability", "async"))));
+            sim.await("asynchronous commits", () -> !sim.server("db1").isSemiSyncActive());
+            List.of("db2", "db3").forEach(host -> sim.faults().delayReceiver(host, Duration.ofMillis(300)));
+            script.commit("db1");
+
+            failOver(sim);
+
+            assertThat(cost(sim).verdict()).isNotEqualTo(RecoveryCost.Verdict.NOTHING_LOST);
+        });
     }
 
     @ParameterizedTest

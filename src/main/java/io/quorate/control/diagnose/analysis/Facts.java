@@ -283,7 +283,8 @@ public final class Facts {
     boolean isLossless() {
         return settings.confirmation().durability().isLossless()
                 && Acknowledgers.of(member).filter(Acknowledgers::isGuaranteed).isPresent()
-                && StallPolicy.needsAcknowledgementFrom(topology, key(), Member::isLastCheckValid);
+                && StallPolicy.needsAcknowledgementFrom(
+                        settings.confirmation().durability(), topology, key(), Member::isLastCheckValid);
     }
 
     /** Whether the policy treats it as a failure if this primary is read-only. */

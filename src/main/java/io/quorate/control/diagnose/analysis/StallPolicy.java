@@ -64,10 +64,7 @@ public record StallPolicy(Kind kind, Duration delay) {
     static StallPolicy of(
             Topology topology, InstanceKey primary, AnalysisSettings settings, Predicate<Member> canBeStopped) {
         Confirmation confirmation = settings.confirmation();
-        // The policy may have disabled semi-sync since the primary's last probe.
-        Kind kind = confirmation.durability().mode() == DurabilityPolicy.Mode.ASYNC
-                ? Kind.ASYNCHRONOUS
-                : classify(topology, primary, canBeStopped);
+        Kind kind = classify(confirmation.durability(), topology, primary, canBeStopped);
         if (kind == Kind.CANNOT_ACKNOWLEDGE && confirmation.isStallTimeoutBinding()) {
             kind = Kind.SET_BY_POLICY;
         } else if (kind == Kind.CANNOT_ACKNOWLEDGE
@@ -99,8 +96,9 @@ public record StallPolicy(Kind kind, Duration delay) {
     }
 
     /** Whether semi-sync lets the primary acknowledge a commit only after one of these replicas has received it. */
-    public static boolean needsAcknowledgementFrom(Topology topology, InstanceKey primary, Predicate<Member> replicas) {
-        return classify(topology, primary, replicas) == Kind.CANNOT_ACKNOWLEDGE;
+    public static boolean needsAcknowledgementFrom(
+            DurabilityPolicy policy, Topology topology, InstanceKey primary, Predicate<Member> replicas) {
+        return classify(policy, topology, primary, replicas) == Kind.CANNOT_ACKNOWLEDGE;
     }
 
     static boolean hasTimedOut(Observation observation) {
@@ -119,16 +117,20 @@ public record StallPolicy(Kind kind, Duration delay) {
         return kind.reason;
     }
 
-    private static Kind classify(Topology topology, InstanceKey primary, Predicate<Member> canBeStopped) {
+    private static Kind classify(
+            DurabilityPolicy policy, Topology topology, InstanceKey primary, Predicate<Member> canBeStopped) {
         SemiSync primarySemiSync =
                 topology.member(primary).map(SemiSyncCluster::semiSync).orElse(SemiSync.NONE);
-        // A durability policy stores the count 0 before it disables semi-sync, so the last probe may not show that yet.
+        // A policy stores the count 0, or turns asynchronous, before it disables semi-sync. The last probe may be
+        // older.
         boolean isGuaranteeWithdrawn = topology.member(primary)
                 .flatMap(Acknowledgers::of)
                 .filter(record -> !record.isGuaranteed())
                 .isPresent();
         Protection protection = SemiSyncVerdict.of(primarySemiSync).protection();
-        if (isGuaranteeWithdrawn || protection == Protection.ASYNCHRONOUS) {
+        if (isGuaranteeWithdrawn
+                || policy.mode() == DurabilityPolicy.Mode.ASYNC
+                || protection == Protection.ASYNCHRONOUS) {
             return Kind.ASYNCHRONOUS;
         }
         if (protection != Protection.LOSSLESS) {

@@ -8,7 +8,6 @@ import io.quorate.control.act.recovery.plan.KnownLossPolicy;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.Refusal;
-import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord.Loss;
@@ -97,8 +96,7 @@ final class LossJudgement {
         candidateSet.candidates().forEach(replica -> covered.add(replica.key()));
         selection.replicasAhead(winner).forEach(replica -> covered.remove(replica.key()));
         RestartedReplicas.of(failure).replicaKeys().forEach(covered::remove);
-        return StallPolicy.needsAcknowledgementFrom(
-                failure.topology(), failure.failed(), replica -> covered.contains(replica.key()));
+        return failure.neededAcknowledgementFrom(policy, replica -> covered.contains(replica.key()));
     }
 
     /** The failed primary's transactions that no replica has received. */

@@ -2,6 +2,7 @@ package io.quorate.control.act.recovery.plan.failover;
 
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
+import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The input of a failover plan.
@@ -200,6 +202,11 @@ public record PrimaryFailure(
      */
     boolean isDesignatedByCoPrimaryRule() {
         return otherCoPrimary.isPresent() && designatedSuccessor.equals(otherCoPrimary);
+    }
+
+    /** See {@link StallPolicy#needsAcknowledgementFrom}. */
+    public boolean neededAcknowledgementFrom(RecoveryPolicy policy, Predicate<Member> replicas) {
+        return StallPolicy.needsAcknowledgementFrom(policy.durability(), topology, failed, replicas);
     }
 
     Member failedMember() {

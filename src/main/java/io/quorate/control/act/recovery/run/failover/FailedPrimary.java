@@ -88,7 +88,8 @@ final class FailedPrimary {
                 && topology.member(failure.failed())
                         .filter(ReplicaMoves::isHung)
                         .isPresent()
-                && StallPolicy.needsAcknowledgementFrom(topology, failure.failed(), Member::isLastCheckValid);
+                && StallPolicy.needsAcknowledgementFrom(
+                        context.policy().durability(), topology, failure.failed(), Member::isLastCheckValid);
     }
 
     // Checks whether the primary is back

@@ -5,7 +5,6 @@ import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.plan.failover.RestartedReplicas;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryCost;
@@ -52,7 +51,7 @@ final class FailoverCost {
         if (hasLastCommit()) {
             return Reason.LAST_COMMIT_RECEIVED;
         }
-        if (!StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), replica -> true)) {
+        if (!failure.neededAcknowledgementFrom(context.policy(), replica -> true)) {
             return Reason.ASYNCHRONOUS;
         }
         boolean wereAllStopped = risks.rulesOutLoss(state.measurement)

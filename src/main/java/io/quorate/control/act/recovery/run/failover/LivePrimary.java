@@ -13,7 +13,6 @@ import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
-import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -207,8 +206,7 @@ final class LivePrimary {
             return;
         }
         if (AcknowledgerQuorum.of(failure, context.policy()).isEmpty()
-                || !StallPolicy.needsAcknowledgementFrom(
-                        failure.topology(), failure.failed(), Member::isLastCheckValid)) {
+                || !failure.neededAcknowledgementFrom(context.policy(), Member::isLastCheckValid)) {
             throw new FailoverAborted(
                     Undo.RESTORE_WRITES,
                     failure.failed()

@@ -8,7 +8,6 @@ import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.plan.failover.RestartedReplicas;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
@@ -67,8 +66,7 @@ final class LossReport {
         boolean hadAcknowledger = failure.topology().replicasOf(failure.failed()).stream()
                 .anyMatch(replica -> !wasStopped.test(replica)
                         && SemiSyncCluster.semiSync(replica).mayAcknowledge());
-        if (!hadAcknowledger
-                || StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), wasStopped)) {
+        if (!hadAcknowledger || failure.neededAcknowledgementFrom(context.policy(), wasStopped)) {
             return;
         }
         boolean hasNothingMore = context.probes()
@@ -162,7 +160,7 @@ final class LossReport {
                 && !plan.lostReplicas().containsKey(replica.key())
                 && !plan.replicasAhead().contains(replica.key())
                 && !restartedReplicas.contains(replica.key());
-        if (StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), isReachableAndIntact)) {
+        if (failure.neededAcknowledgementFrom(context.policy(), isReachableAndIntact)) {
             return List.of();
         }
         if (plan.replicasAhead().equals(List.of(successor))) {

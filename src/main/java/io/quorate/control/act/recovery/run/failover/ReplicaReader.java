@@ -7,7 +7,6 @@ import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.SemiSync;
@@ -50,11 +49,10 @@ final class ReplicaReader {
         }
     }
 
-    private static boolean mayHoldOnlyCopy(PrimaryFailure failure, InstanceKey replica, Set<InstanceKey> answered) {
+    private boolean mayHoldOnlyCopy(PrimaryFailure failure, InstanceKey replica, Set<InstanceKey> answered) {
         return semiSyncOf(failure, failure.failed()).sourceEnabled()
                 && semiSyncOf(failure, replica).mayAcknowledge()
-                && !StallPolicy.needsAcknowledgementFrom(
-                        failure.topology(), failure.failed(), other -> answered.contains(other.key()));
+                && !failure.neededAcknowledgementFrom(context.policy(), other -> answered.contains(other.key()));
     }
 
     private static SemiSync semiSyncOf(PrimaryFailure failure, InstanceKey server) {
