@@ -24,7 +24,7 @@ public final class Mutants {
             new Mutant(
                     "A recovery does not check the leader's lease",
                     Invariant.LEASE,
-                    69,
+                    92,
                     new Patch("control/act/recovery/run/RecoveryContext", "lease.and(cancellation)", "cancellation")),
             new Mutant(
                     "The leader kills no stale session",
@@ -212,7 +212,7 @@ public final class Mutants {
             withoutGateCheck(
                     "The gate lets a policy erase any server at the failed primary's address",
                     Invariant.ERASURE_PERMITTED,
-                    4545,
+                    112,
                     "automatic::checkIsFailedServer"),
             withoutGateCheck(
                     "The gate lets a policy erase after an unsuccessful recovery",
@@ -272,7 +272,12 @@ public final class Mutants {
                     Invariant.ERASURE_PERMITTED,
                     4_000_047,
                     new Patch(LOSSLESS_END, "(wereReleased || hasDiedWaiting) && includes", "includes"),
-                    new Patch(LOSSLESS_END, "if (ending == LogEnding.SHUTDOWN", "if (false")),
+                    new Patch(LOSSLESS_END, "if (ending == LogEnding.SHUTDOWN", "if (false"),
+                    // A false cost would end the run before the rewind.
+                    new Patch(
+                            "control/act/reconcile/plan/CostRule",
+                            "LosslessEnd.wereUnacknowledged(returned, missing, primary)",
+                            "io.quorate.model.Evidence.UNKNOWN")),
             new Mutant(
                     "A cost ignores how the old primary's waits ended",
                     Invariant.COST,
