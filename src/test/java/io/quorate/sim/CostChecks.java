@@ -58,6 +58,8 @@ final class CostChecks implements SimRaft.Listener {
         if (cost.verdict() == Verdict.NOTHING_LOST) {
             return missingWrites(recovery).stream()
                     .filter(write -> !isEvidenceStillToCome(write, recovery) && !wasLostByFaultyStorage(write, cost))
+                    // A takeover begins on a working primary, and does not answer for an earlier crash.
+                    .filter(write -> !(recovery.isPlanned() && affected().wasLostBy(write.server(), write)))
                     .findFirst()
                     .map(write -> violation(recovery, "the successor lacks " + write));
         }
