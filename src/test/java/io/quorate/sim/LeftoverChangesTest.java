@@ -9,6 +9,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
@@ -167,6 +168,30 @@ class LeftoverChangesTest {
 
             sim.await("the second run", () -> runs.get() >= 2);
             sim.await("the hooks", () -> sim.recoveries().stream().noneMatch(RecoveryRecord::hasPendingHooks));
+        });
+    }
+
+    @Test
+    void theEndOfTheHooksIsRecordedAlthoughSeveralProposalsAreLost() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            AtomicInteger losses = new AtomicInteger();
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void proposed(String node, Change change) {
+                    if (change instanceof RecoveryChange.CompleteHooks && losses.incrementAndGet() <= 3) {
+                        sim.faults().loseNextProposalOutcome(/* isCommitted= */ false);
+                    }
+                }
+            });
+
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+
+            sim.await("the hooks", () -> sim.recoveries().stream().noneMatch(RecoveryRecord::hasPendingHooks));
+            assertThat(losses).hasValue(4);
         });
     }
 

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 /** The only way to change the replicated state. All methods are thread-safe and non-blocking. */
 public interface ReplicatedLog {
 
+    int MAX_PROPOSAL_ATTEMPTS = 10;
+
     /**
      * Proposes a change, and completes with its outcome once it is committed and applied on this node. Fails with
      * {@link LogUnavailable} if the change certainly had no effect, with {@link OutcomeUnknown} if the outcome is
@@ -26,6 +28,15 @@ public interface ReplicatedLog {
      * @param requestId chosen by the client, 1 to 128 characters
      */
     CompletionStage<Outcome> propose(Change change, String requestId);
+
+    /** As {@link #propose(Change)}, but repeats a failed proposal. Applying the change twice must be harmless. */
+    default CompletionStage<Outcome> proposeRepeatedly(Change change) {
+        CompletionStage<Outcome> outcome = propose(change);
+        for (int attempt = 1; attempt < MAX_PROPOSAL_ATTEMPTS; attempt++) {
+            outcome = outcome.exceptionallyCompose(_ -> propose(change));
+        }
+        return outcome;
+    }
 
     /** As {@code propose}, but fails with {@link ChangeRejected} if the change would exceed the {@link StoreQuota}. */
     default CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {

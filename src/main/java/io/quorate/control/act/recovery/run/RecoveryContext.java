@@ -373,19 +373,19 @@ public final class RecoveryContext implements AutoCloseable {
      */
     public void propose(List<Change> changes) {
         for (Change change : changes) {
-            CompletionStage<Outcome> outcome = change instanceof PublishSuccessor publication
-                    ? SuccessorPublication.propose(publication, services.log(), this::record)
-                    : services.log().propose(change);
+            CompletionStage<Outcome> outcome = switch (change) {
+                case PublishSuccessor publication ->
+                    SuccessorPublication.propose(publication, services.log(), this::record);
+                // Only the next leader would notice the loss, and it would run the hooks again.
+                case CompleteHooks _ -> services.log().proposeRepeatedly(change);
+                default -> services.log().propose(change);
+            };
             if (change instanceof RenameCluster rename) {
                 // Until the rename, the fenced primary would still count as the cluster's primary.
                 outcome = outcome.exceptionallyCompose(lost ->
                         services.state().clusters().findByName(rename.from()).isPresent() && !mustStop()
                                 ? services.log().propose(change)
                                 : CompletableFuture.failedFuture(lost));
-            }
-            if (change instanceof CompleteHooks) {
-                // Only the next leader would notice the loss, and it would run the hooks again. A repeat is harmless.
-                outcome = outcome.exceptionallyCompose(lost -> services.log().propose(change));
             }
             proposals.add(outcome.toCompletableFuture());
         }

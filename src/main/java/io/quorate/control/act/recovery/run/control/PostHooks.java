@@ -89,10 +89,7 @@ public final class PostHooks {
                     event -> event.timelineStep().ifPresent(journal::record));
         }
         // This leader does not come back to the hooks, and the old primary cannot rejoin while they are pending.
-        CompleteHooks completion = new CompleteHooks(recovery.uid());
-        var _ = services.log()
-                .propose(completion)
-                .exceptionallyCompose(lost -> services.log().propose(completion));
+        var _ = services.log().proposeRepeatedly(new CompleteHooks(recovery.uid()));
         return true;
     }
 }
