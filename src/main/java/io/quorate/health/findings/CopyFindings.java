@@ -66,7 +66,9 @@ final class CopyFindings {
     }
 
     private static boolean hasLostDataOf(Member primary, Member recipient, PendingCopy copy) {
-        if (!primary.isLastCheckValid() || primary.isReplica()) {
+        if (!primary.isLastCheckValid()
+                || primary.isReplica()
+                || primary.record().has(PendingCopy.class)) {
             return false;
         }
         // An earlier probe of the same server may lack transactions that it has written since.

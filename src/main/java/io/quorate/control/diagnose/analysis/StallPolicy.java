@@ -121,8 +121,7 @@ public record StallPolicy(Kind kind, Duration delay) {
             DurabilityPolicy policy, Topology topology, InstanceKey primary, Predicate<Member> canBeStopped) {
         SemiSync primarySemiSync =
                 topology.member(primary).map(SemiSyncCluster::semiSync).orElse(SemiSync.NONE);
-        // A policy stores the count 0, or turns asynchronous, before it disables semi-sync. The last probe may be
-        // older.
+        // The count 0 or the policy async is stored before semi-sync is disabled, which no probe may show yet.
         boolean isGuaranteeWithdrawn = topology.member(primary)
                 .flatMap(Acknowledgers::of)
                 .filter(record -> !record.isGuaranteed())
