@@ -25,6 +25,9 @@ public final class LostTransactions {
     /** {@link Instance#uptime()} is rounded to seconds, by the server and by the probe. */
     private static final Duration UPTIME_TOLERANCE = Duration.ofSeconds(1);
 
+    /** From the earliest to the latest start that an uptime allows. */
+    private static final Duration UPTIME_RANGE = Duration.ofSeconds(3);
+
     private LostTransactions() {}
 
     /** The transactions that a replica had received before it lost the connection to its source. */
@@ -68,9 +71,12 @@ public final class LostTransactions {
         }
 
         private boolean predatesRestart(Instance primary, Instant probedAt) {
-            // The tolerance of the uptime must not put the start after a probe that the primary has answered.
+            // Uptime cannot order events near the start. A replica may then have read whatever the log holds now.
+            boolean fitsLog = !coordinates.isEmpty()
+                    && !coordinates.isAfter(primary.binaryLog().coordinates());
+            Instant start = latestStartTime(primary, probedAt).minus(fitsLog ? UPTIME_RANGE : Duration.ZERO);
             return isBeforeStart(coordinates, primary)
-                    || (probeEndedAt.isBefore(probedAt) && probeEndedAt.isBefore(latestStartTime(primary, probedAt)));
+                    || (probeEndedAt.isBefore(probedAt) && probeEndedAt.isBefore(start));
         }
     }
 

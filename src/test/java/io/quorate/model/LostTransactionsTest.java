@@ -33,6 +33,32 @@ class LostTransactionsTest {
                 .contains(GtidSet.parse(UUID + ":" + reused));
     }
 
+    /** Uptime is too coarse to order a primary's start and a disconnection in the same second. A restore can reuse a file name. */
+    @ParameterizedTest
+    @CsvSource({
+        "binlog.000002:900, 1500ms, false",
+        "binlog.000002:950, 1500ms, true",
+        "binlog.000002:900, 10s,    true",
+        "binlog.000001:900, 1500ms, true"
+    })
+    void aReplicaThatFailsJustAfterItsPrimarysStartShowsALossOnlyByItsCoordinates(
+            String read, String probedAgo, boolean isLost) {
+        Topology servers = Topologies.parse("""
+                db1 uuid=%1$s gtid=%1$s:1-9 started-with=%1$s:1-5 binlog=binlog.000002:900 uptime=1s seen=1s
+                + db2 io-error gtid=%1$s:1-9 read=%2$s seen=%3$s
+                """.formatted(UUID, read, probedAgo));
+        Member primary = servers.member(key("db1")).orElseThrow();
+
+        assertThat(LostTransactions.ReceivedTransactions.of(
+                                servers.member(key("db2")).orElseThrow().observation())
+                        .orElseThrow()
+                        .lostBy(
+                                primary.instance().orElseThrow(),
+                                primary.observation().lastSeen().orElseThrow())
+                        .isPresent())
+                .isEqualTo(isLost);
+    }
+
     /** The former primary had nothing of domain 0 at its restart. A restored backup leaves its binlog state empty. */
     @ParameterizedTest
     @CsvSource({"0-1-2, 0-1-2, true", "0-1-8, 1-1-3, false", "0-2-2, 0-2-2, false"})
