@@ -253,6 +253,31 @@ class RecoveryCostTest {
                 });
     }
 
+    /** On MariaDB, the errant transactions put the successor's position beyond the commit that it lacks. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void errantTransactionsOfTheSuccessorDoNotStandInForTheLastCommit(Flavor flavor) {
+        asynchronous(
+                flavor,
+                /* isDurable= */ true,
+                script -> {
+                    Simulation sim = script.sim();
+                    sim.await(sim.takeOver("db1", Optional.of("db2")));
+                    sim.sleep(SEVERAL_PROBES);
+                    sim.faults().kill("db1");
+                    sim.faults().stopReplica("db3");
+                    script.commit("db2");
+                    sim.faults().writeErrantTransaction("db3");
+                    sim.faults().writeErrantTransaction("db3");
+                    sim.sleep(SEVERAL_PROBES);
+
+                    sim.await(sim.forceFailover("db2", Optional.of("db3")));
+
+                    assertThat(latest(sim).successor()).contains(sim.key("db3"));
+                    assertThat(cost(sim).verdict()).isNotEqualTo(Verdict.NOTHING_LOST);
+                });
+    }
+
     @ParameterizedTest
     @EnumSource(Flavor.class)
     void theCrashOfALosslessPrimaryCostsNothingAlsoIfTheLeaderFails(Flavor flavor) {

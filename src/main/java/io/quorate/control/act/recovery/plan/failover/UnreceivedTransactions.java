@@ -19,7 +19,7 @@ final class UnreceivedTransactions {
      */
     static Optional<Loss> of(PrimaryFailure failure, CandidateSet candidateSet) {
         Optional<ReplicationProgress> received = candidateSet.candidates().stream()
-                .flatMap(c -> c.receivedProgress().stream())
+                .flatMap(c -> c.progressWithoutErrant().stream())
                 .reduce(ReplicationProgress::union);
         boolean byCoordinates = candidateSet.areComparedByCoordinates();
         return failure.lastWrites()
