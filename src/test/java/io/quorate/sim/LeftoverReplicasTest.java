@@ -316,6 +316,31 @@ class LeftoverReplicasTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaWhoseSecondMoveMeetsARestartingSuccessorIsNotDetached(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.CHANGE_SOURCE),
+                            () -> sim.faults()
+                                    .beforeStatement(
+                                            on("db3", Kind.START_REPLICATION),
+                                            () -> sim.faults().kill("db2")));
+            sim.faults().onStatement(on("db3", Kind.CHANGE_SOURCE), StatementOutcome.FAIL);
+
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
     @Test
     void theReplicasOfADeadIntermediateSourceAreNotMovedBelowTheFencedPrimary() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

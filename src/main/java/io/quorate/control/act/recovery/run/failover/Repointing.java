@@ -279,8 +279,13 @@ final class Repointing {
         RecoveryConvergence.Result result = new RecoveryConvergence(context, context.guard(), failure.failed()::equals)
                 .runTowards(context.intent().current(), List.of(failedSteps.key()));
         progress.addParticipants(result.report());
-
-        return result.isComplete();
+        if (result.waiting().isEmpty()
+                || result.report().servers().stream().noneMatch(steps -> steps.hasCompleted(Step.ChangeSource.class))) {
+            return result.isComplete();
+        }
+        pendingRetries.putAll(result.waiting());
+        result.errors().forEach(progress::addError);
+        return true;
     }
 
     /** Such a replica has answered since the diagnosis, and Quorate may have stopped its I/O thread. */
