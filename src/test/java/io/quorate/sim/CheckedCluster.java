@@ -161,16 +161,17 @@ final class CheckedCluster {
     }
 
     /**
-     * Whether the replicas have resumed replicating from a writable stranger at the primary's address. Its GTIDs then
-     * cover theirs, so no probe can tell it from the restarted primary.
+     * Whether a writable stranger has the primary's address, and no replica shows that. Either there is none, or one has
+     * resumed replicating, because the stranger's GTIDs cover its own.
      */
     boolean hasUnrecognizablePrimary() {
         SimServer primary = newestPrimary();
+        List<SimServer> replicas = servers().stream()
+                .filter(server -> server.source().equals(Optional.of(primary.key())))
+                .toList();
         return primary.isNewAtAddress()
                 && primary.isWritable()
-                && servers().stream()
-                        .anyMatch(replica ->
-                                replica.source().equals(Optional.of(primary.key())) && replica.isReplicating());
+                && (replicas.isEmpty() || replicas.stream().anyMatch(SimServer::isReplicating));
     }
 
     /** The servers to which the invariants of roles apply. */

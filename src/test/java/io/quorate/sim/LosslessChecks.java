@@ -155,6 +155,8 @@ final class LosslessChecks implements SimRaft.Listener {
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
                     && !wasAcknowledgedByLostReplicas(sim, cluster, write)
                     && !abandonedPrimaries.contains(write.server())
+                    && !(abandonedPrimaries.contains(primary.get())
+                            && sim.faults().affectedWrites().wasLostBy(primary.get(), write))
                     && !sim.faults().affectedWrites().mayBeMissingOn(primary.get(), write)
                     && !staysReadOnlyForLossOf(write, primary.get())
                     && !awaitsCandidate(write, primary.get())
