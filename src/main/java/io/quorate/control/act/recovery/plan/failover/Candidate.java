@@ -66,6 +66,10 @@ record Candidate(
 
     /** A copy that is compared by its coordinates in the given server's binary log. */
     Candidate comparedByCoordinates(InstanceKey owner) {
+        return withoutGtids(Optional.of(owner));
+    }
+
+    private Candidate withoutGtids(Optional<InstanceKey> coordinatesSource) {
         return new Candidate(
                 member,
                 instance,
@@ -73,7 +77,7 @@ record Candidate(
                 wasStoppedByOperator,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(owner),
+                coordinatesSource,
                 blockage,
                 verdict,
                 gap);
@@ -100,17 +104,7 @@ record Candidate(
 
     /** A copy without GTID sets or binlog coordinates, so that its progress counts as unknown. */
     Candidate withoutGtids() {
-        return new Candidate(
-                member,
-                instance,
-                channel,
-                wasStoppedByOperator,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                blockage,
-                verdict,
-                gap);
+        return withoutGtids(Optional.empty());
     }
 
     /** Transactions that are executed, or are in relay logs that can still be applied; empty if unknown. */
