@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -373,6 +375,44 @@ class RewindTest {
             assertThat(LosslessEnd.wereUnacknowledged(
                             returned, foreign, successor().instance()))
                     .isEqualTo(Evidence.UNKNOWN);
+        });
+    }
+
+    /** On MariaDB, only the start time tells such a server from the one whose rows were undone. */
+    @Test
+    void aTwinThatTakesTheAddressAfterTheUndoKeepsItsBinaryLogs() {
+        afterFailover("lossless", "rewind", () -> {
+            SimServer backup = sim.addSpareServer("spare");
+            restartOldPrimary();
+            backup.loadBackupOf(oldPrimary);
+            AtomicBoolean isTwinReset = new AtomicBoolean();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.CHANGE_HISTORY
+                                    && statement.server().isNewAtAddress(),
+                            () -> isTwinReset.set(true));
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void committed(String node, Change change, Transition transition) {
+                    boolean isUndone = transition
+                            .state()
+                            .recordOf(oldPrimary.key())
+                            .get(PendingCopy.class)
+                            .filter(copy -> copy.phase() == PendingCopy.Phase.RESETTING)
+                            .isPresent();
+                    if (isUndone && !oldPrimary.isRetired()) {
+                        SimServer twin =
+                                sim.faults().reuseAddress("db1", /* keepsServerId= */ flavor == Flavor.MARIADB);
+                        twin.loadBackupOf(backup);
+                        twin.setReadOnly(true);
+                    }
+                }
+            });
+
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(sim.server("db1").isNewAtAddress()).isTrue();
+            assertThat(isTwinReset).isFalse();
         });
     }
 

@@ -33,6 +33,13 @@ record PermitRules(
             return refuse("the interrupted copy does not record which server it may erase");
         }
         Instance server = facts.server();
+        if (erasure.isRewind()
+                && permit.get().isFor(server)
+                && !CopySource.of(planned.member()).isSameServer(facts.member())) {
+            // The next attempt reads whether this process has the undone rows.
+            return Optional.of(
+                    Refusal.of(RefusalCode.TOPOLOGY_CHANGED, server.key() + " has restarted or been replaced"));
+        }
         // A hook that restores a backup may give MySQL a new UUID.
         return permit.get().isFor(server) || (permit.get().serverId() == server.serverId() && holdsFinishedCopy())
                 ? Optional.empty()
