@@ -7,6 +7,7 @@ import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryCost.Verdict;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
@@ -136,7 +137,9 @@ final class CostChecks implements SimRaft.Listener {
                         .filter(ServerStatus::isLeftBehind)
                         .filter(status -> isReachable(sim.network().server(status.primary())))
                         .isPresent()
-                && isReachable(oldPrimary(recovery));
+                && isReachable(oldPrimary(recovery))
+                // An unfinished copy has erased the history, and the server may have taken writes under the same GTIDs.
+                && !sim.state().recordOf(recovery.failure().key()).has(PendingCopy.class);
     }
 
     private boolean isReachable(SimServer server) {

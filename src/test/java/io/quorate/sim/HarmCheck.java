@@ -218,7 +218,18 @@ final class HarmCheck {
         return recovery.intent().isPresent()
                 && (isCandidateInDoubt
                         || faults.ongoingOutage(primary).isPresent()
-                        || (faults.hasLostData(primary) && hasCriticalFinding()));
+                        || ((faults.hasLostData(primary) || wasClosedAfterRestartByDeadLeader(recovery, primary))
+                                && hasCriticalFinding()));
+    }
+
+    /** The next leader cannot tell that the process had started writable. */
+    private boolean wasClosedAfterRestartByDeadLeader(RecoveryRecord recovery, SimServer primary) {
+        RecoveryRecord first = sim.state().recoveries().attemptsUpTo(recovery).getFirst();
+        return first.id() != recovery.id()
+                && faults.outages(primary).stream()
+                        .anyMatch(period -> period.restartsWritable
+                                && period.endNanos >= Invariants.toSimulatedNanos(first.startedAt())
+                                && period.endNanos <= Invariants.toSimulatedNanos(recovery.startedAt()));
     }
 
     /** The leader lifts an isolation fence only outside maintenance, and once a replica in another data center answers. */

@@ -133,6 +133,14 @@ final class LosslessChecks implements SimRaft.Listener {
                         .isPresent();
     }
 
+    /** An operator has accepted the loss of what a primary had, whether that server wrote or replicated it. */
+    private boolean wasGivenUp(Write write) {
+        return abandonedPrimaries.stream()
+                .anyMatch(server -> server == write.server()
+                        || server.hasRowOf(write)
+                        || sim.faults().affectedWrites().wasLostBy(server, write));
+    }
+
     /** Must be called while no recovery is running. */
     void check() {
         List<Write> writes = sim.network().writes().stream()
@@ -154,9 +162,7 @@ final class LosslessChecks implements SimRaft.Listener {
             }
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
                     && !wasAcknowledgedByLostReplicas(sim, cluster, write)
-                    && !abandonedPrimaries.contains(write.server())
-                    && !(abandonedPrimaries.contains(primary.get())
-                            && sim.faults().affectedWrites().wasLostBy(primary.get(), write))
+                    && !wasGivenUp(write)
                     && !sim.faults().affectedWrites().mayBeMissingOn(primary.get(), write)
                     && !staysReadOnlyForLossOf(write, primary.get())
                     && !awaitsCandidate(write, primary.get())

@@ -5,6 +5,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
@@ -164,6 +165,7 @@ final class PromotionChecks implements SimRaft.Listener {
                 && simulation.faults().hasErrantTransactions(successor)
                 && recovery.designatedSuccessor().isPresent();
         return serverWithCommit.isApplierBroken()
+                || simulation.tags(serverWithCommit.name()).containsKey(IncompleteData.TAG)
                 || isOperatorsChoice
                 || hasFetchedFromOldPrimary(serverWithCommit, failedPrimary, recovery)
                 || channel.filter(stopped -> stopped.wouldPurgeRelayLogs()
