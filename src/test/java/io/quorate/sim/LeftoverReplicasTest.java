@@ -341,6 +341,29 @@ class LeftoverReplicasTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRejoinThatMeetsARestartOfThePrimaryIsRepeated(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            script.start();
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.faults().beforeStatement(on("db1", Kind.CHANGE_SOURCE), () -> {
+                sim.faults().kill("db2");
+                sim.faults()
+                        .runAfter(Duration.ofSeconds(2), () -> sim.faults().restart("db2", /* isWritable= */ true, 0));
+            });
+
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+            sim.sleep(Duration.ofSeconds(10));
+
+            script.awaitCluster("db2", "db1");
+        });
+    }
+
     @Test
     void theReplicasOfADeadIntermediateSourceAreNotMovedBelowTheFencedPrimary() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

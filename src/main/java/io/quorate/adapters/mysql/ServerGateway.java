@@ -50,6 +50,16 @@ public interface ServerGateway extends AutoCloseable {
      */
     void ping(Duration timeout) throws ServerException;
 
+    /** Whether a {@link #ping} succeeds. */
+    default boolean answersPing(Duration timeout) {
+        try {
+            ping(timeout);
+            return true;
+        } catch (ServerException unreachable) {
+            return false;
+        }
+    }
+
     /**
      * Calls the listener once if the connection closes before the next call. A closed connection does not prove that
      * the server has failed, so the listener should only trigger a ping.

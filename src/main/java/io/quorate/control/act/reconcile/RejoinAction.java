@@ -287,17 +287,24 @@ final class RejoinAction {
         }
     }
 
-    /** Counts the attempt. A copy is never repeated here, and neither is a rejoin whose checks have failed. */
+    /** Counts the attempt. A copy is never repeated here, and neither is a check that has failed on a running primary. */
     private boolean mayRepeat(OperationReport.FinishedRun ended) {
         boolean hasFailedStatement = ended.report().mayContinue().isAllowed()
                 && ended.report().failures().stream()
                         .flatMap(server -> server.failure().stream())
                         .anyMatch(step -> step.outcome().isEffectUnknown()
                                 || step.step().changesServer()
-                                || step.step() instanceof Step.ReadPositions);
+                                || step.step() instanceof Step.ReadPositions
+                                || (step.step() instanceof Step.AwaitReplicating && !isPrimaryReachable()));
         return !isCopying
                 && hasFailedStatement
                 && attempts.failuresByRecoveryUid.merge(status.recoveryUid(), 1, Integer::sum) < MAX_ATTEMPTS;
+    }
+
+    private boolean isPrimaryReachable() {
+        try (ServerGateway primary = services.gateways().forProbing(status.primary())) {
+            return primary.answersPing(Duration.ofSeconds(1));
+        }
     }
 
     private boolean isTemporary(Refusal refusal) {

@@ -1,7 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
 import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
@@ -80,10 +79,7 @@ final class CallWatchdog implements AutoCloseable {
 
     private boolean answersPing() {
         try (ServerGateway server = pingConnection.get()) {
-            server.ping(PING_TIMEOUT);
-            return true;
-        } catch (ServerException unreachable) {
-            return false;
+            return server.answersPing(PING_TIMEOUT);
         }
     }
 

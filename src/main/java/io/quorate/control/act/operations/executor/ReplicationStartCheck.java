@@ -90,10 +90,7 @@ final class ReplicationStartCheck {
 
     private boolean isReachable(InstanceKey source) {
         try (ServerGateway pingConnection = connections.openForPing(source)) {
-            pingConnection.ping(PING_TIMEOUT);
-            return true;
-        } catch (ServerException e) {
-            return false;
+            return pingConnection.answersPing(PING_TIMEOUT);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.converge.InterruptedFailover;
@@ -414,10 +413,7 @@ final class EarlierCandidates {
 
     private boolean answersPing(InstanceKey candidate) {
         try (ServerGateway server = context.gateways().withTimeout(candidate, PING_TIMEOUT)) {
-            server.ping(PING_TIMEOUT);
-            return true;
-        } catch (ServerException unreachable) {
-            return false;
+            return server.answersPing(PING_TIMEOUT);
         }
     }
 }
