@@ -5,6 +5,7 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryCost.Verdict;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.copy.PendingCopy;
@@ -59,8 +60,7 @@ final class CostChecks implements SimRaft.Listener {
         if (cost.verdict() == Verdict.NOTHING_LOST) {
             return missingWrites(recovery).stream()
                     .filter(write -> !isEvidenceStillToCome(write, recovery) && !wasLostByFaultyStorage(write, cost))
-                    // A takeover begins on a working primary, and does not answer for an earlier crash.
-                    .filter(write -> !(recovery.isPlanned() && affected().wasLostBy(write.server(), write)))
+                    .filter(write -> !wasLostInEarlierIncident(write, recovery))
                     .findFirst()
                     .map(write -> violation(recovery, "the successor lacks " + write));
         }
@@ -90,6 +90,16 @@ final class CostChecks implements SimRaft.Listener {
                         && !isEvidenceStillToCome(write, recovery))
                 .findFirst()
                 .map(write -> violation(recovery, "the earlier " + write + " is missing too")));
+    }
+
+    /** A recovery does not answer for a crash after which the primary has worked again. */
+    private boolean wasLostInEarlierIncident(Write write, RecoveryRecord recovery) {
+        boolean wasReopened = sim.recoveries().stream()
+                .anyMatch(other -> other.kind() == RecoveryKind.WRITABILITY
+                        && other.id() < recovery.id()
+                        && other.successor().equals(Optional.of(write.server().key()))
+                        && Invariants.toSimulatedNanos(other.startedAt()) > write.loggedAtNanos());
+        return (recovery.isPlanned() || wasReopened) && affected().wasLostBy(write.server(), write);
     }
 
     /** A returned primary that had synced every commit is the only witness. If its storage lost some anyway, no trace is left. */
