@@ -102,11 +102,11 @@ final class RecoveryCheck {
     private Optional<SimServer> safeCandidate() {
         List<SimServer> steadyReplicas =
                 failure.replicas.stream().filter(this::isSteady).toList();
-        // Beside a second replica that cannot be read, nothing shows which of the two is still connected.
-        boolean isAnyHidden = checked.servers().stream().anyMatch(replica -> replica.hasHiddenStatusSince(steadySince));
+        // Beside a second replica that is stalled, nothing shows which of the two is still connected.
+        boolean isAnyStalled = checked.servers().stream().anyMatch(replica -> replica.wasStalledSince(steadySince));
         boolean isNoReplicaInDoubt = checked.servers().stream()
-                .allMatch(
-                        server -> server == failure.server || isSteady(server) || (isLongGone(server) && !isAnyHidden));
+                .allMatch(server ->
+                        server == failure.server || isSteady(server) || (isLongGone(server) && !isAnyStalled));
         if (!failure.isOngoing()
                 || !allowsFailover()
                 || hasPreviewRuledOutFailover()
