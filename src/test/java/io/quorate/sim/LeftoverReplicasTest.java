@@ -11,6 +11,7 @@ import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecordEntry.ReconnectIntent;
+import io.quorate.model.ServerStatus;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -361,6 +362,34 @@ class LeftoverReplicasTest {
             sim.sleep(Duration.ofSeconds(10));
 
             script.awaitCluster("db2", "db1");
+        });
+    }
+
+    @Test
+    void aDeposedLeaderSchedulesNoRetryForAReplicaThatTheNextLeaderHasMoved() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(Duration.ofSeconds(6));
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().beginOutage("db3", Outage.CUT_FROM_LEADER));
+            sim.faults()
+                    .beforeStatement(
+                            on("db4", Kind.START_REPLICATION),
+                            () -> sim.faults().runAfter(Duration.ofMillis(500), sim.faults()::transferLeadership));
+
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofSeconds(10));
+            sim.faults().endOutage("db3");
+
+            sim.sleep(Duration.ofSeconds(20));
+            assertThat(sim.server("db3").source()).contains(sim.key("db2"));
+            assertThat(sim.state().serverStatuses().of(sim.key("db3")).filter(ServerStatus::isRepointPending))
+                    .isEmpty();
         });
     }
 

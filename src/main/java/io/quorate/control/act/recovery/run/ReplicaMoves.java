@@ -158,6 +158,10 @@ public final class ReplicaMoves {
      * each mark is committed or its failure is recorded in the timeline, and never completes exceptionally.
      */
     public CompletionStage<Void> retryLater(Map<InstanceKey, String> reasons) {
+        if (context.lease().check().isRefused()) {
+            // The proposal would reach the next leader, which may have moved these replicas already.
+            return CompletableFuture.completedFuture(null);
+        }
         StatusWriter statusWriter = new StatusWriter(context.services().log(), tasks);
         List<CompletableFuture<?>> commits = new ArrayList<>();
         reasons.forEach((key, reason) -> commits.add(statusWriter
