@@ -144,6 +144,7 @@ final class WholeCheck {
 
     private boolean needsPersonToAttach(SimServer server, SimServer primary) {
         boolean isUnsound = !primary.heldWrites().containsAll(server.heldWrites())
+                || server.hasNoOpMissingOn(primary)
                 || server.isApplierBroken()
                 || hasLostOwnWrites(server, primary)
                 || looksReplaced(server)

@@ -119,10 +119,9 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs.Writer {
                     if (server.commits.isReadOnly) {
                         execution.fail(server.error(1290, "the server is read-only"));
                     } else {
-                        server.commits.commit(
-                                new Transaction(server.storage.nextId(), null, server.now()),
-                                false,
-                                execution::succeed);
+                        TransactionId id = server.storage.nextId();
+                        server.lastNoOp = Optional.of(id.toSet(server.flavor()));
+                        server.commits.commit(new Transaction(id, null, server.now()), false, execution::succeed);
                     }
                 }));
     }

@@ -11,6 +11,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,6 +90,7 @@ public final class SimServer {
     private boolean isAccountConfigured = true;
     boolean isDurable = true;
     boolean isSyncingRelaxed;
+    Optional<GtidSet> lastNoOp = Optional.empty();
     boolean hasReaderLock;
     boolean hasRelayLogRecovery;
     boolean hasBackupLock;
@@ -690,6 +692,13 @@ public final class SimServer {
                 .flatMap(transaction -> Stream.ofNullable(transaction.write()))
                 .forEach(write -> ids.add(write.id()));
         return ids;
+    }
+
+    /** Whether this server still has the GTID of Quorate's last write that changed nothing, and the other server lacks it. */
+    public boolean hasNoOpMissingOn(SimServer other) {
+        return lastNoOp.filter(gtid -> executed().contains(gtid)
+                        && !UnreplicatedTransactions.of(gtid, other.executed()).isEmpty())
+                .isPresent();
     }
 
     /** From now on, no rewind can undo the server's transactions. */
