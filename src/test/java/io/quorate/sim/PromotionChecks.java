@@ -131,7 +131,10 @@ final class PromotionChecks implements SimRaft.Listener {
             String loss = successor.name() + " was made writable without the acknowledged commit "
                     + missingWrite.get().gtid().orElseThrow() + ", which " + serverWithCommit.name() + " holds";
             if (isLossAllowedIfReported(serverWithCommit, successor, failedPrimary, recovery)) {
-                lossesToReport.put(successor, loss);
+                // Semi-sync seems to prove that no client saw a commit whose wait a fault has ended.
+                if (!missingWrites.stream().allMatch(faults::wasEndedWithoutReplica)) {
+                    lossesToReport.put(successor, loss);
+                }
             } else {
                 loop.fail(new InvariantViolation(Invariant.COMPLETE_SUCCESSOR, loss));
             }
