@@ -114,10 +114,24 @@ public final class SimJobs {
                 parameters);
     }
 
+    static JobRequest scheduled(JobRequest request, JobSchedule schedule) {
+        return new JobRequest(
+                request.kind(),
+                request.clusterIds(),
+                request.parameters(),
+                Optional.of(schedule),
+                request.concurrency(),
+                request.skipsBlockedClusters(),
+                request.reason());
+    }
+
     /** Schedules the request, with the default start window. */
     public JobRequest after(Duration delay, JobRequest request) {
-        return request.withSchedule(JobSchedule.of(
-                sim.clock().instant().plus(delay).atZone(ZoneId.of("Europe/Berlin")), JobSchedule.DEFAULT_WINDOW));
+        return scheduled(
+                request,
+                JobSchedule.of(
+                        sim.clock().instant().plus(delay).atZone(ZoneId.of("Europe/Berlin")),
+                        JobSchedule.DEFAULT_WINDOW));
     }
 
     public JobPreview preview(JobRequest request) {

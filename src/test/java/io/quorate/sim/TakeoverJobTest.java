@@ -228,8 +228,8 @@ class TakeoverJobTest {
     @Test
     void twoJobsThatAreDueTogetherMoveThePrimaryOnce() {
         beforeTheStart((sim, jobs) -> {
-            jobs.start(takeoverBy(sim, "db3")
-                    .withSchedule(jobs.get(1).request().schedule().orElseThrow()));
+            jobs.start(SimJobs.scheduled(
+                    takeoverBy(sim, "db3"), jobs.get(1).request().schedule().orElseThrow()));
 
             assertThat(jobs.awaitRest(1).state()).isEqualTo(JobState.SUCCEEDED);
             assertThat(jobs.awaitRest(2).state()).isEqualTo(JobState.STOPPED);

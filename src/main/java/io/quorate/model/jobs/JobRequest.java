@@ -40,11 +40,6 @@ public record JobRequest(
         return Optional.ofNullable(parameters.get(name));
     }
 
-    public JobRequest withSchedule(JobSchedule newSchedule) {
-        return new JobRequest(
-                kind, clusterIds, parameters, Optional.of(newSchedule), concurrency, skipsBlockedClusters, reason);
-    }
-
     public JobRequest withConcurrency(int newConcurrency) {
         return new JobRequest(kind, clusterIds, parameters, schedule, newConcurrency, skipsBlockedClusters, reason);
     }

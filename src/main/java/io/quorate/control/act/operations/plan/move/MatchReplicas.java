@@ -1,6 +1,5 @@
 package io.quorate.control.act.operations.plan.move;
 
-import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -54,11 +53,8 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
 
     private PlanningResult plan(Instance target, PlanContext planContext) {
         MoveBatch moveBatch = new MoveBatch(planContext, below);
-        for (InstanceKey key : replicas(planContext.topology())) {
-            Checked<Replica> replica = planContext.requireReplica(key);
-            replica.refusal().ifPresent(refusal -> moveBatch.skip(key, refusal));
-            replica.value().ifPresent(probedReplica -> addMove(probedReplica, target, planContext, moveBatch));
-        }
+        moveBatch.addEach(
+                replicas(planContext.topology()), replica -> addMove(replica, target, planContext, moveBatch));
         return moveBatch.withReportedNewSource(below).toResult("Match replicas of " + source + " below " + below);
     }
 

@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.Prediction;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.control.act.operations.plan.Stage;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Collects independent moves of several replicas to one target. A replica that cannot be moved is reported with the
@@ -37,6 +39,15 @@ final class MoveBatch {
     MoveBatch(PlanContext planContext, InstanceKey target) {
         this.planContext = planContext;
         this.target = target;
+    }
+
+    /** Skips the servers that are no reachable replicas. */
+    void addEach(List<InstanceKey> servers, Consumer<Replica> addMove) {
+        for (InstanceKey key : servers) {
+            Checked<Replica> replica = planContext.requireReplica(key);
+            replica.refusal().ifPresent(refusal -> skip(key, refusal));
+            replica.value().ifPresent(addMove);
+        }
     }
 
     void addByGtid(InstanceKey replica, Instance source) {

@@ -86,22 +86,18 @@ public record MoveReplicasUp(InstanceKey source, String pattern) implements Oper
         InstanceKey grandparent = upstream.grandparent().key();
         MoveBatch moveBatch = new MoveBatch(planContext, grandparent);
         List<Replica> nonGtidReplicas = new ArrayList<>();
-        for (InstanceKey key : replicas(planContext.topology(), Optional.of(grandparent))) {
-            Checked<Replica> replica = planContext.requireReplica(key);
-            replica.refusal().ifPresent(refusal -> moveBatch.skip(key, refusal));
-            replica.value().ifPresent(probedReplica -> {
-                if (GtidMove.isPossible(probedReplica, upstream.grandparent())) {
-                    moveBatch.addByGtid(key, upstream.grandparent());
-                } else if (upstream.intermediate().instance().isBinlogServer()) {
-                    moveBatch.addRepoint(key, grandparent);
-                } else {
-                    checkMovableByPosition(probedReplica, upstream, planContext)
-                            .refusal()
-                            .ifPresentOrElse(
-                                    refusal -> moveBatch.skip(key, refusal), () -> nonGtidReplicas.add(probedReplica));
-                }
-            });
-        }
+        moveBatch.addEach(replicas(planContext.topology(), Optional.of(grandparent)), replica -> {
+            if (GtidMove.isPossible(replica, upstream.grandparent())) {
+                moveBatch.addByGtid(replica.key(), upstream.grandparent());
+            } else if (upstream.intermediate().instance().isBinlogServer()) {
+                moveBatch.addRepoint(replica.key(), grandparent);
+            } else {
+                checkMovableByPosition(replica, upstream, planContext)
+                        .refusal()
+                        .ifPresentOrElse(
+                                refusal -> moveBatch.skip(replica.key(), refusal), () -> nonGtidReplicas.add(replica));
+            }
+        });
         String purpose = "Place replicas of " + source + " below " + grandparent;
         return nonGtidReplicas.isEmpty()
                 ? moveBatch.toResult(purpose)

@@ -1,7 +1,6 @@
 package io.quorate.control.act.operations.plan.move;
 
 import io.quorate.control.act.operations.plan.Cause;
-import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -78,11 +77,9 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
 
     private PlanningResult plan(Instance target, PlanContext planContext) {
         MoveBatch moveBatch = new MoveBatch(planContext, below);
-        for (InstanceKey key : ReplicaSelection.replicas(planContext.topology(), source, pattern, below)) {
-            Checked<Replica> replica = planContext.requireReplica(key);
-            replica.refusal().ifPresent(refusal -> moveBatch.skip(key, refusal));
-            replica.value().ifPresent(probedReplica -> addMove(probedReplica, target, planContext, moveBatch));
-        }
+        moveBatch.addEach(
+                ReplicaSelection.replicas(planContext.topology(), source, pattern, below),
+                replica -> addMove(replica, target, planContext, moveBatch));
         return moveBatch.toResult("Place replicas of " + source + " below " + below);
     }
 
