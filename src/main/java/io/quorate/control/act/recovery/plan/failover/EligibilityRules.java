@@ -13,7 +13,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Privileges;
 import io.quorate.model.ServerLocation;
-import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.health.AcknowledgerChoice;
@@ -22,6 +21,7 @@ import io.quorate.model.health.Condition;
 import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.ServerVerdict.Reason;
 import io.quorate.model.health.Use;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,29 +35,25 @@ import java.util.stream.Stream;
  */
 final class EligibilityRules {
 
-    private final Member failedPrimary;
+    private final PrimaryFailure failure;
     private final Constraints constraints;
     private final ReplicaMajority majority;
     private final Optional<ReplicationProgress> combinedProgress;
     private final boolean hasServerWithCompleteData;
     private final boolean makesWritable;
-    private final boolean isLagLimitOverridable;
     private final DurabilityPolicy durability;
-    private final Topology topology;
     private final List<Candidate> replicas;
     private final boolean isCrossDcGuaranteePossible;
 
     /** Creates the rules for one failure. {@code candidateSet} must not be empty. */
     EligibilityRules(PrimaryFailure failure, CandidateSet candidateSet, RecoveryPolicy policy) {
-        this.failedPrimary = failure.failedMember();
+        this.failure = failure;
         this.constraints = policy.constraints();
         this.durability = policy.durability();
-        this.topology = failure.topology();
         this.replicas = candidateSet.candidates();
         this.isCrossDcGuaranteePossible = durability.mode() == DurabilityPolicy.Mode.LOSSLESS_CROSS_DC
                 && replicas.stream().anyMatch(this::hasEnoughAcknowledgers);
         this.makesWritable = policy.promotion().appliesMySqlPromotion();
-        this.isLagLimitOverridable = !failure.isDesignatedByCoPrimaryRule();
         this.combinedProgress = candidateSet.combinedProgress();
         List<Instance> candidates = candidateSet.candidates().stream()
                 .filter(candidate -> !candidate.hasPermanentGap())
@@ -65,7 +61,8 @@ final class EligibilityRules {
                         .noneMatch(Objection::preventsAutomaticPromotion))
                 .map(Candidate::instance)
                 .toList();
-        this.hasServerWithCompleteData = !candidates.isEmpty() || failedPrimary.isLastCheckValid();
+        this.hasServerWithCompleteData =
+                !candidates.isEmpty() || failure.failedMember().isLastCheckValid();
         this.majority = ReplicaMajority.of(candidateSet.instances(), candidates);
     }
 
@@ -183,7 +180,7 @@ final class EligibilityRules {
     private void addSemiSyncObjection(Instance instance, List<Objection> objections) {
         if (durability.isLossless()
                 && !instance.semiSync().isAvailable()
-                && Acknowledgers.of(failedPrimary)
+                && Acknowledgers.of(failure.failedMember())
                         .filter(record -> record.requiredCount() > 0)
                         .isPresent()) {
             String reason = "it lacks the semi-sync plugins, so its commits would not wait for a replica";
@@ -208,8 +205,8 @@ final class EligibilityRules {
                 replicas.stream()
                         .filter(other -> !other.key().equals(successor.key()) && !other.wasStoppedByOperator())
                         .map(Candidate::member),
-                topology.replicasOf(successor.key()).stream().filter(Member::isLastCheckValid));
-        AcknowledgerChoice choice = new AcknowledgerChoice(durability, topology, successor.instance());
+                failure.topology().replicasOf(successor.key()).stream().filter(Member::isLastCheckValid));
+        AcknowledgerChoice choice = new AcknowledgerChoice(durability, failure.topology(), successor.instance());
         return futureReplicas.filter(choice::isSuitable).limit(count).count() == count;
     }
 
@@ -236,13 +233,13 @@ final class EligibilityRules {
     }
 
     private void addLocationObjections(Member candidate, List<Objection> objections) {
-        if (failedPrimary.instance().isEmpty()
+        if (failure.failedMember().instance().isEmpty()
                 && (constraints.requiresSameDataCenter() || constraints.requiresSameRegion())) {
-            objections.add(Objection.forbidden("the location of " + failedPrimary.key()
+            objections.add(Objection.forbidden("the location of " + failure.failed()
                     + " is unknown, and failover to another location is not allowed"));
             return;
         }
-        ServerLocation failedLocation = failedPrimary.location();
+        ServerLocation failedLocation = failure.failedMember().location();
         ServerLocation candidateLocation = candidate.location();
         if (constraints.requiresSameDataCenter()
                 && !failedLocation.dataCenter().equals(candidateLocation.dataCenter())) {
@@ -259,6 +256,8 @@ final class EligibilityRules {
 
     private void addBacklogObjection(Candidate candidate, List<Objection> objections) {
         boolean isBehind = !candidate.areRelayLogsApplied();
+        boolean isNamed = failure.designatedSuccessor().equals(Optional.of(candidate.key()));
+        Duration delay = candidate.channel().configuredDelay();
         if (isBehind && candidate.channel().sqlError().isPresent()) {
             objections.add(Objection.forbidden(
                     "its SQL thread stopped with error " + candidate.channel().sqlError()));
@@ -266,6 +265,12 @@ final class EligibilityRules {
             objections.add(Objection.forbidden("its relay logs are not applied yet ("
                     + constraints.describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
                     + ")"));
+        } else if (isBehind
+                && isNamed
+                && delay.compareTo(constraints.relayLogPolicy().timeout()) > 0) {
+            objections.add(
+                    Objection.forbidden(
+                            "its delay outlasts the wait for its relay logs; remove it with delay-replication, or retry once they are applied"));
         }
     }
 
@@ -276,7 +281,7 @@ final class EligibilityRules {
                 objections.add(new Objection(
                         "its lag (" + candidate.member().lag() + ") is not below " + limit.toMinutes() + " min ("
                                 + constraints.describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) + ")",
-                        isLagLimitOverridable ? Drawback.NEEDS_OPERATOR : Drawback.FORBIDDEN));
+                        failure.isDesignatedByCoPrimaryRule() ? Drawback.FORBIDDEN : Drawback.NEEDS_OPERATOR));
             }
         });
     }

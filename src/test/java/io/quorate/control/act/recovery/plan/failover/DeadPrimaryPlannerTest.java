@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class DeadPrimaryPlannerTest {
@@ -358,6 +359,20 @@ class DeadPrimaryPlannerTest {
         assertThat(Plans.refusal(planner.preview(Plans.failure(topologyText, Optional.of("db9"))))
                         .reasons())
                 .contains("db9:3306 is not a reachable replica of the failed server");
+    }
+
+    @Test
+    void aNamedSuccessorIsRefusedIfItsDelayOutlastsTheCatchUp() {
+        DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
+        Function<String, PrimaryFailure> failure =
+                db2 -> Plans.failure("db1 primary refused\n+ db2 " + db2 + "\n+ db3 gtid=1-900", Optional.of("db2"));
+
+        assertThat(planner.preview(failure.apply("delay=3600s gtid=1-100 retrieved=1-900")))
+                .isNotInstanceOf(RecoveryPlan.class);
+        assertThat(planner.preview(failure.apply("delay=60s gtid=1-100 retrieved=1-900")))
+                .isInstanceOf(RecoveryPlan.class);
+        assertThat(planner.preview(failure.apply("delay=3600s gtid=1-900 retrieved=1-900")))
+                .isInstanceOf(RecoveryPlan.class);
     }
 
     @Test
