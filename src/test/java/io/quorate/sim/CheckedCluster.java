@@ -161,8 +161,8 @@ final class CheckedCluster {
     }
 
     /**
-     * Whether a writable stranger has the primary's address, and no replica shows that. Either there is none, or one has
-     * resumed replicating, because the stranger's GTIDs cover its own.
+     * Whether a writable stranger has the primary's address, and no replica shows that. Either there is none, or the
+     * stranger's GTIDs cover theirs.
      */
     boolean hasUnrecognizablePrimary() {
         SimServer primary = newestPrimary();
@@ -171,7 +171,8 @@ final class CheckedCluster {
                 .toList();
         return primary.isNewAtAddress()
                 && primary.isWritable()
-                && (replicas.isEmpty() || replicas.stream().anyMatch(SimServer::isReplicating));
+                && (replicas.stream().allMatch(replica -> primary.executed().contains(replica.executed()))
+                        || replicas.stream().anyMatch(SimServer::isReplicating));
     }
 
     /** The servers to which the invariants of roles apply. */
