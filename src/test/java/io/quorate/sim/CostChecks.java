@@ -5,13 +5,13 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryCost.Verdict;
-import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +20,9 @@ import java.util.Set;
 
 /** Checks {@link Invariant#COST} against what the clients saw: when a cost is stated or corrected, and at the end. */
 final class CostChecks implements SimRaft.Listener {
+
+    /** Longer than the longest poll interval. */
+    private static final long SETTLED_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final Simulation sim;
     private final EventLoop loop;
@@ -94,12 +97,17 @@ final class CostChecks implements SimRaft.Listener {
 
     /** A recovery does not answer for a crash after which the primary has worked again. */
     private boolean wasLostInEarlierIncident(Write write, RecoveryRecord recovery) {
-        boolean wasReopened = sim.recoveries().stream()
-                .anyMatch(other -> other.kind() == RecoveryKind.WRITABILITY
-                        && other.id() < recovery.id()
-                        && other.successor().equals(Optional.of(write.server().key()))
-                        && Invariants.toSimulatedNanos(other.startedAt()) > write.loggedAtNanos());
-        return (recovery.isPlanned() || wasReopened) && affected().wasLostBy(write.server(), write);
+        long startNanos = Invariants.toSimulatedNanos(
+                sim.state().recoveries().attemptsUpTo(recovery).getFirst().startedAt());
+        boolean hasWorkedSince = sim.faults().outages(write.server()).stream()
+                .filter(period -> period.lostTransactions > 0 && period.startNanos >= write.loggedAtNanos())
+                .limit(1)
+                .anyMatch(crash -> sim.network().writes().stream()
+                        .anyMatch(later -> later.server() == write.server()
+                                && later.isAcknowledged()
+                                && later.loggedAtNanos() - SETTLED_NANOS > crash.endNanos
+                                && later.loggedAtNanos() < startNanos));
+        return (recovery.isPlanned() || hasWorkedSince) && affected().wasLostBy(write.server(), write);
     }
 
     /** A returned primary that had synced every commit is the only witness. If its storage lost some anyway, no trace is left. */
