@@ -12,6 +12,7 @@ import io.quorate.model.IncompleteData;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.intent.ServerIntent;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -390,6 +391,38 @@ class LeftoverReplicasTest {
             assertThat(sim.server("db3").source()).contains(sim.key("db2"));
             assertThat(sim.state().serverStatuses().of(sim.key("db3")).filter(ServerStatus::isRepointPending))
                     .isEmpty();
+        });
+    }
+
+    @Test
+    void aPendingReplicaFollowsThePrimaryBackToTheServerThatFailedFirst() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            script.start();
+            sim.faults().beginOutage("db3", Outage.HANG);
+            sim.sleep(Duration.ofSeconds(40));
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.START_REPLICATION),
+                            () -> sim.faults().runAfter(Duration.ofMillis(100), () -> {
+                                var _ = sim.forceFailover("db2", Optional.of("db1"));
+                            }));
+
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
+            sim.await(
+                    "the second failover",
+                    () -> sim.recoveries().stream()
+                                    .filter(recovery -> recovery.successor().isPresent())
+                                    .count()
+                            == 2);
+            sim.sleep(Duration.ofSeconds(5));
+
+            assertThat(sim.state().clusterIntents().entryOf(sim.key("db3")).flatMap(ServerIntent::wantedSource))
+                    .contains(sim.key("db1"));
+            sim.faults().endOutage("db3");
+            script.awaitCluster("db1", "db2", "db3");
         });
     }
 

@@ -56,9 +56,10 @@ public final class ConvergenceRule {
                 .recovery(status.recoveryUid())
                 .filter(recovery -> !recovery.isRunning())
                 .map(recovery -> {
-                    InstanceKey source = (recovery.kind().replacesPrimary()
-                                            && !status.primary().equals(status.failed()))
-                                    || recovery.isPlanned()
+                    // The status names the failed server before the promotion, and if that server is promoted again.
+                    boolean isCurrent =
+                            !status.primary().equals(status.failed()) || isSuccessorReplaced(recovery, state);
+                    InstanceKey source = (recovery.kind().replacesPrimary() && isCurrent) || recovery.isPlanned()
                             ? status.primary()
                             : recovery.successor().orElse(status.failed());
                     ServerIntent entry = ServerIntent.ofReplica(recovery, key)
@@ -66,6 +67,12 @@ public final class ConvergenceRule {
                             .withWantedSource(Optional.of(source));
                     return new ServerRepair.Commit(new IntentChange.AddServerIntent(source, key, entry));
                 });
+    }
+
+    private static boolean isSuccessorReplaced(RecoveryRecord recovery, ReplicatedState state) {
+        return recovery.successor()
+                .flatMap(successor -> state.recoveries().successorSince(successor, recovery.startedAt()))
+                .isPresent();
     }
 
     /**
