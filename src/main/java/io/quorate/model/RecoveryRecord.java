@@ -106,32 +106,6 @@ public record RecoveryRecord(
         /** Follows the successor's name in the {@link #blockedCommitsError}. Before log format 10, only this marks that error. */
         public static final String CANNOT_COMMIT = " is promoted but cannot commit: ";
 
-        /** Creates a result whose cost is yet to be stated. */
-        public Result(
-                boolean isSuccessful,
-                Optional<InstanceKey> successor,
-                String successorAlias,
-                String method,
-                BinlogCoordinates successorCoordinates,
-                List<InstanceKey> participants,
-                List<InstanceKey> lostReplicas,
-                List<String> errors,
-                Optional<Loss> loss) {
-            this(
-                    isSuccessful,
-                    successor,
-                    successorAlias,
-                    method,
-                    successorCoordinates,
-                    participants,
-                    lostReplicas,
-                    errors,
-                    loss,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty());
-        }
-
         /** Creates a result without a known loss. */
         public Result(
                 boolean isSuccessful,
@@ -151,6 +125,9 @@ public record RecoveryRecord(
                     participants,
                     lostReplicas,
                     errors,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
         }
 

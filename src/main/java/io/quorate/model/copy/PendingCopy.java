@@ -62,29 +62,6 @@ public record PendingCopy(
         public Request {
             ownChannel = ownChannel.map(ChannelSetup::withoutOmissions);
         }
-
-        /** For a copy to a server that had no channel. */
-        public Request(
-                String id,
-                Instant startedAt,
-                InstanceKey below,
-                boolean followsPrimary,
-                CopyOptions options,
-                Optional<ErasePermit> permit,
-                Optional<CopySource> source,
-                String principal) {
-            this(
-                    id,
-                    startedAt,
-                    below,
-                    followsPrimary,
-                    options,
-                    permit,
-                    source,
-                    principal,
-                    Optional.empty(),
-                    Optional.empty());
-        }
     }
 
     /**

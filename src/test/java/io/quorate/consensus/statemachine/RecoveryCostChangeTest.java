@@ -63,7 +63,10 @@ class RecoveryCostChangeTest {
                 successor.stream().toList(),
                 List.of(),
                 List.of(),
-                loss);
+                loss,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private RecoveryRecord recovery() {

@@ -30,7 +30,16 @@ class CopyFindingsTest {
     @Resolves(FindingCode.COPY_RUNNING)
     void onlyARunningCopyReplacesTheFindingsThatItCauses(Phase phase, boolean isLocked, String state, String codes) {
         PendingCopy.Request request = new PendingCopy.Request(
-                "id", fleet.now(), key("db1"), true, CopyOptions.automatic(0), Optional.empty(), Optional.empty(), "");
+                "id",
+                fleet.now(),
+                key("db1"),
+                true,
+                CopyOptions.automatic(0),
+                Optional.empty(),
+                Optional.empty(),
+                "",
+                Optional.empty(),
+                Optional.empty());
         PendingCopy copy = new PendingCopy(
                 request, key("db2"), 1, Baseline.afterClone(""), "", phase, 40, "the hook printed a secret");
         fleet.apply(new MetadataChange.PutTag(key("db3"), PendingCopy.TAG, TagText.format(copy)));

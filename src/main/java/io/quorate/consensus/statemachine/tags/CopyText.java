@@ -97,7 +97,9 @@ final class CopyText {
                 options,
                 Optional.empty(),
                 Optional.empty(),
-                "");
+                "",
+                Optional.empty(),
+                Optional.empty());
         return new PendingCopy(request, server, 1, Baseline.afterClone(""), "", Phase.FAILED, 0, error);
     }
 

@@ -413,6 +413,18 @@ class AlertEngineTest {
 
     private static Result success(Optional<RecoveryRecord.Loss> loss) {
         Optional<InstanceKey> successor = Optional.of(new InstanceKey("db2", 3306));
-        return new Result(true, successor, "", "", BinlogCoordinates.NONE, List.of(), List.of(), List.of(), loss);
+        return new Result(
+                true,
+                successor,
+                "",
+                "",
+                BinlogCoordinates.NONE,
+                List.of(),
+                List.of(),
+                List.of(),
+                loss,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -101,7 +101,10 @@ public final class Progress {
                 List.copyOf(participants),
                 List.copyOf(lostReplicas.keySet()),
                 errors,
-                loss);
+                loss,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** The servers that a plan changed, or may have changed. */

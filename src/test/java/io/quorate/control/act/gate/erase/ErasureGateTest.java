@@ -253,7 +253,9 @@ class ErasureGateTest {
                 DISCARD,
                 permit,
                 permit.map(given -> new CopySource(1, CLUSTER, Topologies.NOW.minus(Duration.ofMinutes(5)))),
-                "");
+                "",
+                Optional.empty(),
+                Optional.empty());
         PendingCopy copy = new PendingCopy(
                 request,
                 key("db2"),
