@@ -9,11 +9,14 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.model.RecordEntry.OriginalNetTimeout;
 import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
@@ -192,6 +195,37 @@ class LeftoverChangesTest {
 
             sim.await("the hooks", () -> sim.recoveries().stream().noneMatch(RecoveryRecord::hasPendingHooks));
             assertThat(losses).hasValue(4);
+        });
+    }
+
+    @Test
+    void aLoweredTimeoutIsRestoredAlthoughItsFirstRecordWasLost() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.PRIMARY_STALL_SECONDS, 30);
+            script.start();
+            AtomicInteger records = new AtomicInteger();
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void proposed(String node, Change change) {
+                    if (change instanceof RecordChange.PutEntry put
+                            && put.entry() instanceof OriginalNetTimeout
+                            && records.incrementAndGet() == 1) {
+                        sim.faults().loseNextProposalOutcome(/* isCommitted= */ false);
+                    }
+                }
+            });
+            sim.faults()
+                    .onStatement(
+                            statement -> statement.kind() == Kind.START_REPLICATION, StatementOutcome.LOSE_REQUEST);
+
+            sim.faults().kill("db1");
+            sim.await("the lowered timeout", () -> sim.servers().stream().anyMatch(SimServer::isNetTimeoutLowered));
+            script.crashLeader();
+            sim.sleep(Duration.ofMinutes(1));
+
+            assertThat(sim.servers()).noneMatch(SimServer::isNetTimeoutLowered);
         });
     }
 

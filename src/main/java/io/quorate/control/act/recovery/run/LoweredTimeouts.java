@@ -61,7 +61,14 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
      */
     public <T> T runWithSavedTimeout(ServerGateway server, LoweringCall<T> call) throws ServerException {
         Optional<T> result = runIfTimeoutSaved(server, call);
-        return result.isPresent() ? result.get() : call.run();
+        if (result.isPresent()) {
+            return result.get();
+        }
+        // The first proposal may have been lost. The call does not wait for the second.
+        var _ = new RecordWriter(log).put(server.key(), new OriginalNetTimeout(server.netTimeout()));
+        T value = call.run();
+        markNetTimeoutRestored(server.key());
+        return value;
     }
 
     /** As {@link #runWithSavedTimeout}, for work that can wait. Empty, without the call, if the tag could not be committed. */
