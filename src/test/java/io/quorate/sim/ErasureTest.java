@@ -232,6 +232,28 @@ class ErasureTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
+    void semiSyncMaintenanceReconnectsNoReplicaToAPrimaryThatLostCommits(Flavor flavor) {
+        run(flavor, (sim, _) -> {
+            sim.configure(DurabilityKeys.DURABILITY, "lossless");
+            sim.configure(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS, 3);
+            start(sim, "db2", "db3");
+            sim.await(
+                    "the guarantee",
+                    () -> LosslessChecks.recordOf(sim, sim.key("db1")).isGuaranteed());
+            sim.servers().forEach(server -> server.setConnectRetry(Duration.ofMinutes(1)));
+
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofMillis(50));
+            sim.faults().restart("db1", /* isWritable= */ true, 2);
+            sim.sleep(Duration.ofSeconds(30));
+
+            assertThat(sim.server("db2").isReplicating()).isFalse();
+            assertThat(sim.server("db3").isReplicating()).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
     void aReplicaThatWasStoppedWhileItsPrimaryReusedGtidsIsTaggedOnceItResumes(Flavor flavor) {
         run(flavor, (sim, operator) -> {
             start(sim, "db2");

@@ -2,6 +2,8 @@ package io.quorate.model.health;
 
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicaStall;
 import io.quorate.model.SemiSync;
@@ -94,6 +96,21 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
     public int awaitedCount() {
         SemiSync semiSync = primary.semiSync();
         return semiSync.sourceEnabled() && semiSync.sourceActive() ? semiSync.waitForReplicas() : 0;
+    }
+
+    /** Whether a reconnect would send the replica GTIDs that the primary has lost in a restart, and may have reused. */
+    public boolean mustStayDisconnected(InstanceKey server) {
+        List<Member> replicas = directReplicas();
+        return replicas.stream()
+                        .anyMatch(replica ->
+                                replica.key().equals(server) && (!isConnected(replica) || holdsLost(replica)))
+                && replicas.stream().anyMatch(this::holdsLost);
+    }
+
+    private boolean holdsLost(Member replica) {
+        return replica.channel()
+                .flatMap(channel -> LostTransactions.lostByCoordinates(primary, channel))
+                .isPresent();
     }
 
     /** Whether commits waited at both probes, and none has completed in between. */

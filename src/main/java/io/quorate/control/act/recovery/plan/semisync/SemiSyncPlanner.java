@@ -281,7 +281,8 @@ public final class SemiSyncPlanner {
     }
 
     private boolean mayChange(InstanceKey server) {
-        return changeableByServer.computeIfAbsent(server, input.mayChange()::test);
+        return changeableByServer.computeIfAbsent(
+                server, key -> input.mayChange().test(key) && !cluster.mustStayDisconnected(key));
     }
 
     private boolean isSource(Member server) {
