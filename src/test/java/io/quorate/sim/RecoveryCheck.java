@@ -173,6 +173,8 @@ final class RecoveryCheck {
         return !faults.wasImpaired(replica, steadySince)
                 && !faults.wasStopped(replica)
                 && !faults.hasErrantTransactions(replica)
+                && !(faults.hasLostData(failure.server)
+                        && !replica.skippedWritesOf(failure.server).isEmpty())
                 && !cluster.operator().hasRestrained(replica, failure.startNanos)
                 && !replica.isDelayed()
                 && !checked.isTampered(replica);
