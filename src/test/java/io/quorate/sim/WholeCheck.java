@@ -182,7 +182,7 @@ final class WholeCheck {
     private boolean needsCopyThatNoPolicyPermits(SimServer server, SimServer primary) {
         boolean mayBeErased = checked.hasBeenPrimary(server)
                 && checked.setting(RecoveryKeys.AUTOMATIC_REJOIN).equals("rebuild");
-        return !mayBeErased && lacksPurgedTransactions(server, primary);
+        return !mayBeErased && (lacksPurgedTransactions(server, primary) || server.isRejectedForPurgedPosition());
     }
 
     static boolean lacksPurgedTransactions(SimServer server, SimServer primary) {

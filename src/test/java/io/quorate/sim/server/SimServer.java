@@ -656,6 +656,11 @@ public final class SimServer {
         return channel.receiver.isStopped() && channel.receiver.error.message().contains("fatal error 1236");
     }
 
+    /** MariaDB has no {@code gtid_purged}, so only the source's answer shows this. */
+    public boolean isRejectedForPurgedPosition() {
+        return isRejectedBySource() && channel.receiver.error.message().contains("Could not find GTID state");
+    }
+
     public GtidSet executed() {
         network.eventQueue.advance();
         return storage.executed();
