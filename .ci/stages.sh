@@ -49,14 +49,25 @@ print_cpu_use() {
     }' /proc/stat
 }
 
-# Starts a stage whose output is printed when it ends.
+# Starts a stage whose output is printed when it ends. A stage that never gets to remove its file has failed.
 background_stage() {
+    local unfinished
+    unfinished=$(mktemp "$logs/unfinished-stage.XXXXXX")
+    echo "$1 (did not finish)" >"$unfinished"
     {
         local output status=0
         output=$("${@:2}" 2>&1) || status=$?
         printf '%s\n%s\n' "$(section "$1")" "$output"
         ((status == 0)) || record_failure "$1"
+        rm "$unfinished"
     } &
+}
+
+# wait_for_stage PID
+# The status of `wait` means nothing here. Bash forgets a job that has ended when a later child gets the same process ID,
+# and the tests use up all IDs many times in a run.
+wait_for_stage() {
+    wait "$1" 2>/dev/null || true
 }
 
 # Also after a failure, the output ends with the summary of the tests.
@@ -65,6 +76,7 @@ finish() {
     for job in $(jobs -pr); do
         stop_tree "$job"
     done
+    find "$logs" -maxdepth 1 -name 'unfinished-stage.*' -exec cat {} + >>"$logs/failed-stages"
     section "Summary"
     summarize_tests || status=1
     if [[ -s $logs/failed-stages ]]; then
