@@ -83,7 +83,7 @@ final class ClaimChecks implements SimRaft.Listener {
                 .filter(record -> record.isActiveAt(EventLoop.START.plusNanos(statement.sentAtNanos())))
                 .isPresent();
         return switch (statement.claim().kind()) {
-            case FENCE, WITHOUT_LEADER -> FENCE_STATEMENTS.contains(statement.kind());
+            case FENCE, ISOLATION_FENCE, WITHOUT_LEADER -> FENCE_STATEMENTS.contains(statement.kind());
             case RECOVERY ->
                 recoveries.stream()
                                 .anyMatch(recovery -> recovery.uid()

@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.LostCommits;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerLocation;
 import io.quorate.sim.server.Flavor;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -187,8 +189,17 @@ class LateStatementTest {
         });
     }
 
-    @Test
-    void anIsolationFenceWhoseReplyIsLostEndsWithTheIsolation(@TempDir Path directory) {
+    @ParameterizedTest
+    @CsvSource({
+        "LOSE_REPLY, 6000, false",
+        "LOSE_REPLY, 3500, false",
+        "LOSE_REPLY, 6000, true",
+        "DELAY, 6000, false",
+        "DELAY, 6000, true",
+        "DELAY, 20000, false"
+    })
+    void anIsolationFenceWithAnUnknownResultEndsWithTheIsolation(
+            StatementOutcome outcome, int isolationMillis, boolean crashesNode, @TempDir Path directory) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2");
             sim.server("db1").setLocation(new ServerLocation("east", "", ""));
@@ -196,15 +207,21 @@ class LateStatementTest {
             sim.configure(RecoveryKeys.FENCE_ISOLATED_PRIMARY, true);
             sim.guardIsolation(directory);
             sim.start();
-            sim.faults()
-                    .onStatement(
-                            statement -> statement.kind() == Statement.Kind.SET_READ_ONLY, StatementOutcome.LOSE_REPLY);
+            sim.setPromotionRule("db2", PromotionRule.MUST_NOT);
+            sim.network().setStatementDelay(Duration.ofSeconds(40));
+            AtomicBoolean isSent = new AtomicBoolean();
+            Predicate<Statement> isFence = statement -> statement.kind() == Statement.Kind.SET_READ_ONLY;
+            sim.faults().beforeStatement(isFence, () -> isSent.set(true));
+            sim.faults().onStatement(isFence, outcome);
 
-            sim.faults().isolateDataCenter("node1", sim.checkedClusters().get(0), Duration.ofSeconds(6));
-            sim.await("the fence", sim.server("db1")::isReadOnly);
+            sim.faults().isolateDataCenter("node1", sim.checkedClusters().get(0), Duration.ofMillis(isolationMillis));
+            sim.await("the fence", isSent::get);
+            if (crashesNode) {
+                sim.faults().crash("node1", Duration.ofSeconds(1));
+            }
+            sim.sleep(Duration.ofMinutes(1));
 
-            assertThat(sim.waitUntil(sim.server("db1")::isWritable, Duration.ofSeconds(30)))
-                    .isTrue();
+            assertThat(sim.server("db1").isWritable()).isTrue();
         });
     }
 }

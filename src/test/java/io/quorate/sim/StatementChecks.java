@@ -302,7 +302,7 @@ final class StatementChecks implements SimRaft.Listener {
     }
 
     private void checkNotOvertaken(Statement statement) {
-        if (statement.isOvertaken() && statement.claim().needsAdmission()) {
+        if (statement.isOvertaken() && statement.claim().belongsToLeader()) {
             fail(Invariant.LATE_STATEMENT, statement, "after the leader had read that server");
         }
     }

@@ -101,6 +101,11 @@ public interface ServerGateway extends AutoCloseable {
         return true;
     }
 
+    /** Kills the sessions of {@link WriteClaim#isolationFence}. Returns true if there was none, so that no such statement can still arrive. */
+    default boolean endIsolationFences() throws ServerException {
+        return true;
+    }
+
     /** The current end of the server's binary log; empty if binary logging is off. */
     Optional<BinlogCoordinates> readBinlogEnd() throws ServerException;
 

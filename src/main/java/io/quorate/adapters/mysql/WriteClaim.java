@@ -20,6 +20,8 @@ public record WriteClaim(Kind kind, String holder, Check lease, Check precedence
         RECONNECT,
         /** Only keeps clients from writing, and so yields to no other work. */
         FENCE,
+        /** See {@link WriteClaim#isolationFence}. */
+        ISOLATION_FENCE,
         /** See {@link WriteClaim#withoutLeader}. */
         WITHOUT_LEADER
     }
@@ -35,9 +37,14 @@ public record WriteClaim(Kind kind, String holder, Check lease, Check precedence
         }
     }
 
-    /** For {@code quorate prepare}, and for the fence in an isolated data center. No leader ends the sessions of this claim. */
+    /** For {@code quorate prepare}. Nobody ends the sessions of this claim. */
     public static WriteClaim withoutLeader(String holder) {
         return new WriteClaim(Kind.WITHOUT_LEADER, holder, Verdict::allowed, Verdict::allowed);
+    }
+
+    /** For a node without a quorum. No leader ends these sessions, but {@link ServerGateway#endIsolationFences} does. */
+    public static WriteClaim isolationFence() {
+        return new WriteClaim(Kind.ISOLATION_FENCE, "isolation fence", Verdict::allowed, Verdict::allowed);
     }
 
     public boolean needsAdmission() {
@@ -45,7 +52,11 @@ public record WriteClaim(Kind kind, String holder, Check lease, Check precedence
     }
 
     public WriteClaim asFence() {
-        return needsAdmission() ? new WriteClaim(Kind.FENCE, holder, lease, Verdict::allowed) : this;
+        return belongsToLeader() ? new WriteClaim(Kind.FENCE, holder, lease, Verdict::allowed) : this;
+    }
+
+    public boolean belongsToLeader() {
+        return kind != Kind.WITHOUT_LEADER && kind != Kind.ISOLATION_FENCE;
     }
 
     Verdict check() {

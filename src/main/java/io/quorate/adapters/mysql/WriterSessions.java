@@ -38,15 +38,23 @@ public final class WriterSessions {
 
     private static final long NO_EPOCH = Long.MIN_VALUE;
 
+    /** Says who may end a session. */
+    public enum Mark {
+        /** The leader's sweep. */
+        WRITER,
+        /** A node that has a quorum again. */
+        ISOLATION
+    }
+
     /** The statements that the protocol needs, on one open session. */
     public interface Commands<E extends Exception> {
 
         long sessionId();
 
         /** Returns false if the server has no free mark. */
-        boolean mark() throws E;
+        boolean mark(Mark mark) throws E;
 
-        Set<Long> listMarked() throws E;
+        Set<Long> listMarked(Mark mark) throws E;
 
         Map<Long, SessionActivity> readActivities(Set<Long> sessionIds) throws E;
 
@@ -77,7 +85,8 @@ public final class WriterSessions {
         try {
             requireClaim(claim, session);
             // A fence that may arrive late is better than none.
-            if (!session.mark() && claim.kind() != WriteClaim.Kind.FENCE) {
+            boolean isFence = claim.kind() == WriteClaim.Kind.FENCE || claim.kind() == WriteClaim.Kind.ISOLATION_FENCE;
+            if (!session.mark(claim.belongsToLeader() ? Mark.WRITER : Mark.ISOLATION) && !isFence) {
                 throw session.refusal("other sessions hold all its named locks quorate.writer.*; end those sessions");
             }
             var _ = sweep(key, session);
@@ -116,7 +125,7 @@ public final class WriterSessions {
         Duration waited = Duration.ZERO;
         Set<Long> killed = new TreeSet<>(server.slowSessions);
         while (true) {
-            Set<Long> stale = new TreeSet<>(session.listMarked());
+            Set<Long> stale = new TreeSet<>(session.listMarked(Mark.WRITER));
             // Checked after the listing, which therefore holds no session of a later leader.
             if (!leaderEpoch.get().equals(epoch)) {
                 return false;
@@ -135,6 +144,15 @@ public final class WriterSessions {
             }
             waited = waited.plus(session.pause(POLL_INTERVAL));
         }
+    }
+
+    /** As {@link ServerGateway#endIsolationFences}. */
+    public static <E extends Exception> boolean endIsolationFences(InstanceKey key, Commands<E> session) throws E {
+        Set<Long> fences = new TreeSet<>(session.listMarked(Mark.ISOLATION));
+        if (!fences.isEmpty()) {
+            var _ = kill(key, fences, new TreeSet<>(), session);
+        }
+        return fences.isEmpty();
     }
 
     /**

@@ -39,7 +39,8 @@ class SessionsWithoutLocksIT {
                 otherAccount.setCatalog("information_schema");
                 var _ = leader(1).admit(server.key(), TestClaims.CLAIM, commands(writer, /* hasLocks= */ false));
 
-                assertThat(commands(sweeper, /* hasLocks= */ true).listMarked()).isEmpty();
+                assertThat(commands(sweeper, /* hasLocks= */ true).listMarked(WriterSessions.Mark.WRITER))
+                        .isEmpty();
                 await().until(() -> leader(2).sweep(server.key(), commands(sweeper, /* hasLocks= */ false)));
 
                 assertThatThrownBy(() -> run(writer, "SELECT 1")).isInstanceOf(SQLException.class);

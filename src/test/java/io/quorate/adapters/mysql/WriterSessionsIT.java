@@ -48,6 +48,7 @@ class WriterSessionsIT {
                 assertThat(cases.takesEffectAfterReadBy(node, node))
                         .as("the node that gave up")
                         .isFalse();
+                cases.aLateIsolationFenceIsEndedByAFollower();
                 cases.aSessionInUseIsSpared();
                 cases.anEndedClaimSendsNothing();
                 cases.aWaitingReadOnlyIsCancelled();
@@ -91,6 +92,29 @@ class WriterSessionsIT {
             held.deliver();
             awaitNoMarkedSession();
             return !server.reportsReadOnly();
+        }
+
+        void aLateIsolationFenceIsEndedByAFollower() throws ServerException {
+            server.execute("SET GLOBAL read_only = 0");
+            HeldRequest held = new HeldRequest(request -> request.contains("read_only = 1"));
+            link.hold(held);
+            try (ServerWriter writer = gateways().forChanges(key, WriteClaim.isolationFence())) {
+                startSettingReadOnly(writer, true);
+                assertThat(held.text()).succeedsWithin(Duration.ofMinutes(1));
+            }
+            read(leader(2));
+            try (ServerWriter ofLeader = leader(2).forChanges(key, TestClaims.CLAIM);
+                    ServerGateway follower = gateways().forOperations(key)) {
+                ofLeader.admit();
+                assertThat(follower.endIsolationFences()).isFalse();
+                await().atMost(Duration.ofMinutes(1)).until(follower::endIsolationFences);
+                assertThat(server.queryOne(MARK_HOLDER).map(Long::valueOf))
+                        .contains(ofLeader.sessionId().orElseThrow());
+            }
+            held.deliver();
+            awaitNoMarkedSession();
+            assertThat(server.reportsReadOnly()).isFalse();
+            server.execute("SET GLOBAL read_only = 1");
         }
 
         void aSessionInUseIsSpared() throws ServerException {

@@ -45,14 +45,14 @@ class WriterSessionsTest {
         }
 
         @Override
-        public boolean mark() {
+        public boolean mark(WriterSessions.Mark mark) {
             onQuery.run();
             marked.put(id, SessionActivity.IDLE);
             return hasFreeMark;
         }
 
         @Override
-        public Set<Long> listMarked() {
+        public Set<Long> listMarked(WriterSessions.Mark mark) {
             onQuery.run();
             sent.add("list");
             return marked.keySet();
@@ -85,10 +85,9 @@ class WriterSessionsTest {
     }
 
     @Test
-    void theSecondConnectionOfAnIsolationFenceNeedsNoAdmissionEither() {
-        assertThat(WriteClaim.withoutLeader("isolation").asFence().needsAdmission())
-                .isFalse();
-        assertThat(TestClaims.CLAIM.asFence().needsAdmission()).isTrue();
+    void theSecondConnectionOfAnIsolationFenceBelongsToNoLeaderEither() {
+        assertThat(WriteClaim.isolationFence().asFence().belongsToLeader()).isFalse();
+        assertThat(TestClaims.CLAIM.asFence().belongsToLeader()).isTrue();
     }
 
     @Test

@@ -127,6 +127,11 @@ final class Connection {
         return read(server -> sweep(/* mayBlock= */ true));
     }
 
+    boolean endIsolationFences() throws ServerException {
+        return read(_ -> WriterSessions.endIsolationFences(
+                key, new SimSessionCommands(this, Objects.requireNonNull(session), /* mayBlock= */ true)));
+    }
+
     boolean sweep(boolean mayBlock) throws ServerException {
         return gateways.sessions.sweep(key, new SimSessionCommands(this, Objects.requireNonNull(session), mayBlock));
     }

@@ -1,6 +1,7 @@
 package io.quorate.sim.server;
 
 import io.quorate.adapters.mysql.SessionActivity;
+import io.quorate.adapters.mysql.WriterSessions.Mark;
 import org.jspecify.annotations.Nullable;
 
 /** A server's side of one connection. It outlives the connection if the network holds a request, and with it the close. */
@@ -9,7 +10,10 @@ final class ServerSession {
     final SimServer server;
     final long id;
     private final int incarnation;
-    boolean isMarked;
+
+    @Nullable
+    Mark mark;
+
     boolean isKilled;
     boolean isClosedByClient;
     boolean hasHeldRequest;

@@ -116,6 +116,11 @@ public final class SimGateway implements ServerWriter {
     }
 
     @Override
+    public boolean endIsolationFences() throws ServerException {
+        return connection.endIsolationFences();
+    }
+
+    @Override
     public void onDisconnect(Runnable listener) {
         connection.onDisconnect(listener);
     }

@@ -2,6 +2,7 @@ package io.quorate.sim.server;
 
 import io.quorate.adapters.mysql.SessionActivity;
 import io.quorate.adapters.mysql.WriterSessions;
+import io.quorate.adapters.mysql.WriterSessions.Mark;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import java.time.Duration;
@@ -24,16 +25,16 @@ record SimSessionCommands(Connection connection, ServerSession session, boolean 
     }
 
     @Override
-    public boolean mark() throws ServerException {
+    public boolean mark(Mark mark) throws ServerException {
         var _ = roundTrip();
-        session.isMarked = true;
+        session.mark = mark;
         return true;
     }
 
     @Override
-    public Set<Long> listMarked() throws ServerException {
+    public Set<Long> listMarked(Mark mark) throws ServerException {
         return roundTrip().sessions.values().stream()
-                .filter(other -> other.isMarked && other.activity() != SessionActivity.GONE)
+                .filter(other -> other.mark == mark && other.activity() != SessionActivity.GONE)
                 .map(other -> other.id)
                 .collect(Collectors.toSet());
     }

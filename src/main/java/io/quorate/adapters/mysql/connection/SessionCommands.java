@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql.connection;
 
 import io.quorate.adapters.mysql.SessionActivity;
 import io.quorate.adapters.mysql.WriterSessions;
+import io.quorate.adapters.mysql.WriterSessions.Mark;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SqlErrors;
@@ -22,19 +23,15 @@ import org.jspecify.annotations.Nullable;
  * Marks a session with one of a few named locks, whose holders any account can list. A session takes only one lock, because
  * before MySQL 5.7 a second would release the first.
  *
- * <p>A strict Galera node has no named locks. There the mark is a default schema, which the process list shows. A binlog server has
+ * <p>A strict Galera node has no named locks. There the only mark is a default schema, which the process list shows, and
+ * only the leader ends sessions. A binlog server has
  * neither, so its sessions stay unmarked.
  */
 public final class SessionCommands implements WriterSessions.Commands<SQLException> {
 
     private static final int LOCK_COUNT = 16;
-    private static final String MARK =
-            "SELECT CASE " + forEachLock("WHEN GET_LOCK('%s', 0) THEN 1", " ") + " ELSE 0 END";
-    private static final String HOLDERS = forEachLock("IS_USED_LOCK('%s')", ", ");
-
-    /** The second column fails on a server that refuses {@code GET_LOCK}. Such a server may still answer {@code IS_USED_LOCK}. */
-    private static final String LIST_MARKED = "SELECT CONCAT_WS(',', " + HOLDERS + "), CASE WHEN CONNECTION_ID() IN ("
-            + HOLDERS + ") THEN 1 WHEN GET_LOCK('quorate.check', 0) THEN RELEASE_LOCK('quorate.check') END";
+    private static final Locks WRITER_LOCKS = Locks.named("quorate.writer.");
+    private static final Locks ISOLATION_LOCKS = Locks.named("quorate.isolation.");
 
     /** Every account may use this schema, and Quorate's other sessions have no default schema. */
     private static final String MARK_SCHEMA = "information_schema";
@@ -61,10 +58,27 @@ public final class SessionCommands implements WriterSessions.Commands<SQLExcepti
         this.session = session;
     }
 
-    private static String forEachLock(String format, String separator) {
-        return IntStream.range(0, LOCK_COUNT)
-                .mapToObj(number -> format.replace("%s", "quorate.writer." + number))
-                .collect(Collectors.joining(separator));
+    /** The queries that take one of the locks, and that list their holders. */
+    private record Locks(String take, String list) {
+
+        static Locks named(String prefix) {
+            String holders = forEachLock(prefix, "IS_USED_LOCK('%s')", ", ");
+            return new Locks(
+                    "SELECT CASE " + forEachLock(prefix, "WHEN GET_LOCK('%s', 0) THEN 1", " ") + " ELSE 0 END",
+                    // The second column fails on a server that refuses GET_LOCK, which may still answer IS_USED_LOCK.
+                    "SELECT CONCAT_WS(',', " + holders + "), CASE WHEN CONNECTION_ID() IN (" + holders
+                            + ") THEN 1 WHEN GET_LOCK('quorate.check', 0) THEN RELEASE_LOCK('quorate.check') END");
+        }
+
+        static Locks of(Mark mark) {
+            return mark == Mark.WRITER ? WRITER_LOCKS : ISOLATION_LOCKS;
+        }
+
+        private static String forEachLock(String prefix, String format, String separator) {
+            return IntStream.range(0, LOCK_COUNT)
+                    .mapToObj(number -> format.replace("%s", prefix + number))
+                    .collect(Collectors.joining(separator));
+        }
     }
 
     @Override
@@ -73,8 +87,8 @@ public final class SessionCommands implements WriterSessions.Commands<SQLExcepti
     }
 
     @Override
-    public boolean mark() throws SQLException {
-        Optional<List<Row>> result = queryIfSupported(MARK);
+    public boolean mark(Mark mark) throws SQLException {
+        Optional<List<Row>> result = queryIfSupported(Locks.of(mark).take());
         if (result.isEmpty()) {
             var _ = queryIfSupported("USE " + MARK_SCHEMA);
         }
@@ -82,10 +96,10 @@ public final class SessionCommands implements WriterSessions.Commands<SQLExcepti
     }
 
     @Override
-    public Set<Long> listMarked() throws SQLException {
-        List<Row> holders = queryIfSupported(LIST_MARKED).orElse(null);
+    public Set<Long> listMarked(Mark mark) throws SQLException {
+        List<Row> holders = queryIfSupported(Locks.of(mark).list()).orElse(null);
         if (holders == null) {
-            return listMarkedBySchema();
+            return mark == Mark.WRITER ? listMarkedBySchema() : Set.of();
         }
         return Stream.of(Row.firstOf(holders).orElse("").split(","))
                 .filter(id -> id.matches("\\d{1,18}"))

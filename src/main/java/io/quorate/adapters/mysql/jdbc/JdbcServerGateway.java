@@ -172,6 +172,14 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         return call(callTimeout, this::sweep);
     }
 
+    @Override
+    public boolean endIsolationFences() throws ServerException {
+        return call(
+                callTimeout,
+                connection -> connection.untracked(
+                        session -> WriterSessions.endIsolationFences(key(), new SessionCommands(session))));
+    }
+
     void beforeCall(ServerConnection connection) {}
 
     private boolean sweep(ServerConnection connection) throws SQLException {

@@ -202,7 +202,7 @@ public final class IsolationGuard {
                     begunFences.put(key, new BegunFence(services.tasks().instant(), status.isSemiSyncSource()));
                 }
                 // If the result stays unknown, the next check finds the server read-only and records the begun fence.
-                WriteClaim claim = WriteClaim.withoutLeader(IsolationFence.TAG);
+                WriteClaim claim = WriteClaim.isolationFence();
                 services.activity().fences().setReadOnly(services, key, Optional.empty(), claim, StepGuard.ALLOW_ALL);
                 LOG.warn(
                         "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
@@ -210,7 +210,8 @@ public final class IsolationGuard {
                         dataCenter);
             }
             BegunFence begun = begunFences.all().get(key);
-            if (begun != null && !interruptedFences.containsKey(key)) {
+            // The statement of an earlier attempt may still be on its way.
+            if (begun != null && !interruptedFences.containsKey(key) && server.endIsolationFences()) {
                 recordFence(server, begun);
             }
         } catch (ServerException | FenceExecutor.Failed e) {
@@ -229,7 +230,7 @@ public final class IsolationGuard {
     }
 
     /**
-     * Records a fence that a crash of this node has interrupted, and forgets any other attempt. Otherwise, if an operator sets
+     * Ends an attempt whose result is unknown, and records it if it has taken effect. It must not be kept: if an operator sets
      * the server read-only in the meantime, a later isolation would record that as this node's fence.
      */
     private void settle(InstanceKey key, BegunFence begun) {
@@ -238,19 +239,22 @@ public final class IsolationGuard {
         }
         services.tasks().execute(() -> {
             try (ServerGateway server = services.gateways().withTimeout(key, PING_TIMEOUT)) {
+                if (!server.endIsolationFences()) {
+                    return;
+                }
                 Duration age = Duration.between(begun.at(), services.tasks().instant());
-                if (begun.equals(interruptedFences.get(key)) && age.compareTo(WritesToRestore.TIME_LIMIT) < 0) {
-                    if (server.readStatus().isReadOnly() && server.uptime().compareTo(age) >= 0) {
-                        recordFence(server, begun);
-                    } else if (age.compareTo(FenceExecutor.READ_ONLY_TIMEOUT.multipliedBy(2)) < 0) {
-                        // The earlier process's statement may still be waiting for a lock.
-                        return;
-                    }
+                if (age.compareTo(WritesToRestore.TIME_LIMIT) < 0
+                        && server.readStatus().isReadOnly()
+                        && server.uptime().compareTo(age) >= 0) {
+                    recordFence(server, begun);
                 }
                 begunFences.remove(key, begun);
                 interruptedFences.remove(key, begun);
             } catch (ServerException e) {
-                LOG.debug("Failed to read {}, whose isolation fence was interrupted; retrying: {}", key, e.toString());
+                LOG.debug(
+                        "Failed to read {}, whose isolation fence has an unknown result; retrying: {}",
+                        key,
+                        e.toString());
             } finally {
                 fencesBeingCommitted.remove(key);
             }
