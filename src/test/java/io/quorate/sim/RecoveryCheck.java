@@ -210,6 +210,7 @@ final class RecoveryCheck {
         boolean isSemiSyncEnforced = cluster.plan().mayAdjustSemiSync()
                 && checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged");
         List<SimServer> acknowledgers = steadyReplicas.stream()
+                .filter(replica -> !isStalledAheadOfSuccessor(replica))
                 .filter(replica -> !isSemiSyncEnforced
                         || replica.instance().semiSync().replicaEnabled()
                         || cluster.operator().promotionRule(replica) != PromotionRule.MUST_NOT)
@@ -218,6 +219,15 @@ final class RecoveryCheck {
                 || steadyReplicas.stream()
                         .allMatch(successor -> checked.canAcknowledge(successor, acknowledgers)
                                 && !(isSemiSyncEnforced && waitsForMoreThan(successor, acknowledgers)));
+    }
+
+    /** The failover could not read this replica, which therefore keeps its last transactions and stays out. */
+    private boolean isStalledAheadOfSuccessor(SimServer replica) {
+        return replica.wasStalledSince(failure.startNanos)
+                && cluster.primary() != failure.server
+                && sim.network().writes().stream()
+                        .anyMatch(write ->
+                                replica.hasReceived(write) && !cluster.primary().hasRowOf(write));
     }
 
     /** A server keeps its count when its cluster becomes unmanaged, and a failover never lowers it. */
