@@ -14,6 +14,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.WaitEnd;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -118,6 +120,48 @@ class RecoveryCostTest {
                     assertThat(cost(sim).reason()).isEqualTo(Reason.OLD_PRIMARY_COMPARED);
                     assertThat(sim.server("db1").isReplicating()).isTrue();
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, true", "MARIADB, true", "MYSQL, false", "MARIADB, false"})
+    void whatADelayedDonorAppliesDuringTheFailoverIsNotLost(Flavor flavor, boolean appliesEverything) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS, false);
+            script.start();
+            sim.faults().delayReceiver("db2", Duration.ofMinutes(5));
+            Write applied = script.commit("db1");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(applied));
+            sim.server("db3").setSqlDelay(Duration.ofSeconds(20));
+            Write fetchedLate = script.commit("db1");
+            sim.sleep(Duration.ofSeconds(appliesEverything ? 0 : 10));
+            Write last = script.commit("db1");
+            // The catch-up ends 6 or 7 s after the crash. db3 applies the next commit 9 s after it, before the stop
+            // arrives.
+            sim.sleep(Duration.ofSeconds(appliesEverything ? 11 : 1));
+            sim.network().setStatementDelay(Duration.ofSeconds(4));
+            sim.network().hideSessions();
+            Predicate<Statement> endsCatchUp = statement -> statement.kind() == Kind.STOP_REPLICATION
+                    && statement.server().source().equals(Optional.of(sim.key("db3")));
+            sim.faults()
+                    .beforeStatement(
+                            endsCatchUp,
+                            () -> assertThat(sim.server("db2").hasRowOf(fetchedLate))
+                                    .isFalse());
+            sim.faults().onStatement(endsCatchUp, StatementOutcome.DELAY);
+
+            failOver(sim);
+
+            assertThat(sim.server("db2").hasRowOf(fetchedLate)).isTrue();
+            assertThat(sim.server("db2").hasRowOf(last)).isEqualTo(appliesEverything);
+            if (appliesEverything) {
+                assertThat(cost(sim).reason()).isEqualTo(Reason.ASYNCHRONOUS);
+                assertThat(sim.server("db3").source()).contains(sim.key("db2"));
+            } else {
+                assertNames(cost(sim), last);
+            }
+        });
     }
 
     @ParameterizedTest

@@ -23,7 +23,7 @@ import java.util.function.Function;
  * @param fencing fences the failed primary, best effort: before {@code makeWritable} if that server is reachable,
  *     otherwise in the background
  * @param lostReplicas replicas that cannot be repointed, each with the reason
- * @param lossDescriptions one sentence for each known loss of transactions
+ * @param lossDescriptions one sentence for each of the {@code replicasAhead}, and then one for the {@code loss}
  * @param replicasAhead reachable replicas with transactions that the successor does not get
  * @param loss the transactions that only the failed primary has; empty if none are known
  * @param method orchestrator's name for the way replicas were compared and repointed, such as
@@ -64,6 +64,28 @@ public record RecoveryPlan(
     /** Whether a reachable replica has transactions that the successor will not get. */
     public boolean leavesTransactionsBehind() {
         return !replicasAhead.isEmpty();
+    }
+
+    /** This plan, once the successor has got everything from the {@link #replicasAhead} after all. */
+    public RecoveryPlan withoutReplicasAhead() {
+        SortedMap<InstanceKey, String> unmoved = new TreeMap<>(lostReplicas);
+        replicasAhead.forEach(
+                key -> unmoved.replace(key, "it was ahead of " + successor + " when the moves were planned"));
+        return new RecoveryPlan(
+                successor,
+                catchUp,
+                promotion,
+                makeWritable,
+                repointing,
+                fencing,
+                unmoved,
+                lossDescriptions.subList(replicasAhead.size(), lossDescriptions.size()),
+                List.of(),
+                loss,
+                verdicts,
+                method,
+                semiSyncRoles,
+                acceptedRisk);
     }
 
     /** Whether the successor has replication filters, which the policy tolerates as a last resort. */

@@ -6,8 +6,10 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How far one replica has replicated, read after its I/O thread was stopped.
@@ -59,6 +61,17 @@ public record ReplicaPosition(
                 instance.channels(),
                 instance.executedGtids(),
                 instance.impairments().blockage());
+    }
+
+    /** Whether these GTIDs provably include the relay logs too. After a restart, MariaDB does not list those of a stopped channel. */
+    public boolean holdsNoMoreThan(GtidSet other) {
+        return channels.stream()
+                        .allMatch(channel ->
+                                channel.usesGtid() && channel.sqlThread().isRunning())
+                && Stream.concat(Stream.of(executed), channels.stream().map(ReplicationChannel::retrievedGtids))
+                        .allMatch(gtids -> gtids.isPresent()
+                                && UnreplicatedTransactions.of(gtids.get(), other)
+                                        .isEmpty());
     }
 
     /** Whether the replica has one channel, whose running applier is far behind. Counts only the source's latest binary log. */

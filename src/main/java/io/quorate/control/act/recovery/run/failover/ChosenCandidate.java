@@ -1,6 +1,7 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
@@ -30,6 +31,9 @@ final class ChosenCandidate {
     /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
     Optional<GtidSet> executedGtids = Optional.empty();
 
+    /** The replicas that the plan expected to stay ahead, and that hold nothing more than the candidate. */
+    List<InstanceKey> overtakenReplicas = List.of();
+
     /** Whether the candidate may have become writable, by a statement without a reply or by a restart. */
     boolean mayBeWritable;
 
@@ -45,5 +49,17 @@ final class ChosenCandidate {
 
     InstanceKey key() {
         return plan.successor();
+    }
+
+    /** A delayed donor goes on applying, so the candidate may have fetched more than planned by the time it has stopped. */
+    void correctLoss(GtidSet executed, Measurement measurement) {
+        executedGtids = Optional.of(executed);
+        if (plan.replicasAhead().stream()
+                .allMatch(key -> measurement.positions().containsKey(key)
+                        && !measurement.connectingReplicas().contains(key)
+                        && measurement.positions().get(key).holdsNoMoreThan(executed))) {
+            overtakenReplicas = plan.replicasAhead();
+            plan = plan.withoutReplicasAhead();
+        }
     }
 }

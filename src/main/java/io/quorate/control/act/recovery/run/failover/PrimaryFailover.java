@@ -361,6 +361,14 @@ public final class PrimaryFailover implements Procedure {
         if (!candidateSteps.stop(candidate, steps.subList(0, stopCount))) {
             return false;
         }
+        if (candidate.plan.leavesTransactionsBehind() && candidate.executedGtids.isPresent()) {
+            if (!candidateSteps.run(candidate, readPlan)) {
+                return false;
+            }
+            Objects.requireNonNull(candidate.stepsReport.statuses().get(key))
+                    .executed()
+                    .ifPresent(executed -> candidate.correctLoss(executed, state.measurement));
+        }
         if (returnCheck.isExpired()) {
             FailoverAborted.throwIfPrimaryIsBack(oldPrimary.checkStillDown());
         }

@@ -225,7 +225,10 @@ final class Repointing {
                     .filter(replica -> ReplicaMoves.isHung(replica)
                             || (replica.record().has(PendingRestart.class) && !replica.isLastCheckValid()))
                     .isPresent();
-            if (willReturn || measurement.failures().containsKey(key) || isInForcedReconnect(key)) {
+            if (willReturn
+                    || measurement.failures().containsKey(key)
+                    || isInForcedReconnect(key)
+                    || candidate.overtakenReplicas.contains(key)) {
                 pendingRetries.put(key, reason);
             } else if (!plan.replicasAhead().contains(key)) {
                 // Do not detach a replica with transactions that the successor lacks. Detaching deletes the relay logs,
