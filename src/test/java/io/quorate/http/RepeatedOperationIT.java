@@ -11,6 +11,7 @@ import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.run.FakeServers;
 import io.quorate.control.act.operations.run.OperationServices;
 import io.quorate.control.act.operations.run.Operations;
+import io.quorate.control.act.operations.run.TestOperationServices;
 import io.quorate.http.RaftNodes.Member;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
@@ -83,7 +84,7 @@ class RepeatedOperationIT {
     }
 
     private OperationCommands operations(ActorSystem<Void> system, RaftLog log, String address) {
-        OperationServices services = new OperationServices(
+        OperationServices services = TestOperationServices.of(
                 address,
                 log,
                 servers,

@@ -126,9 +126,8 @@ public final class ControlPlane {
                 UnixGroups.SYSTEM,
                 dependencies.readModel(),
                 services.tasks());
-        this.operationServices = OperationSetup.services(
-                        services, liveConfiguration, dependencies.readModel(), this::refresh)
-                .withRights(rights);
+        this.operationServices =
+                OperationSetup.services(services, liveConfiguration, dependencies.readModel(), this::refresh, rights);
         this.operations = new Operations(operationServices);
         this.takeovers = new TakeoverService(services, runner, takeoverPolicy, this::refresh);
         this.reconciler = newReconciler();

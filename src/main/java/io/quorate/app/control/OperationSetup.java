@@ -6,6 +6,7 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.plan.ReplicaRanking;
+import io.quorate.control.act.operations.run.EquivalenceRegistry;
 import io.quorate.control.act.operations.run.OperationServices;
 import io.quorate.control.act.recovery.plan.failover.FailoverRanking;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -13,6 +14,7 @@ import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.users.RightsCheck;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -34,7 +36,8 @@ final class OperationSetup {
             RecoveryServices services,
             LiveConfiguration liveConfiguration,
             ReadModel readModel,
-            OperationServices.Refresher refresher) {
+            OperationServices.Refresher refresher,
+            RightsCheck rights) {
         ReplicaRanking ranking = (topology, source) ->
                 new FailoverRanking(services.policies().of(topology.name()).recovery()).rank(topology, source);
         Predicate<InstanceKey> movesScheduledEvents = primary -> services.policies()
@@ -52,20 +55,21 @@ final class OperationSetup {
             return durability.isLossless() && durability.blocksWrites();
         };
         return new OperationServices(
-                        services.node(),
-                        services.log(),
-                        services.gateways(),
-                        key -> readModel.view().clusterOf(key).map(ClusterView::topology),
-                        refresher,
-                        liveConfiguration.derive(c -> OperationPolicy.of(c)
-                                .withRanking(ranking)
-                                .withMovesScheduledEvents(movesScheduledEvents)
-                                .withBlocksWrites(blocksWrites)),
-                        services.tasks())
-                .withRoleSwapListener(takeMasterHooks(services))
-                .withProvisioning(
-                        new ConfiguredCopyHooks(services, liveConfiguration, readModel),
-                        liveConfiguration.derive(c -> c.get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)));
+                services.node(),
+                services.log(),
+                services.gateways(),
+                key -> readModel.view().clusterOf(key).map(ClusterView::topology),
+                refresher,
+                liveConfiguration.derive(c -> OperationPolicy.of(c)
+                        .withRanking(ranking)
+                        .withMovesScheduledEvents(movesScheduledEvents)
+                        .withBlocksWrites(blocksWrites)),
+                services.tasks(),
+                new EquivalenceRegistry(),
+                takeMasterHooks(services),
+                new ConfiguredCopyHooks(services, liveConfiguration, readModel),
+                liveConfiguration.derive(c -> c.get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)),
+                rights);
     }
 
     /**

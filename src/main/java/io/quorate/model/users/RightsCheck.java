@@ -8,7 +8,6 @@ import io.quorate.model.Verdict;
 public interface RightsCheck {
 
     /** Permits all work. */
-    RightsCheck NONE = (principal, server) -> Verdict.allowed();
 
     /**
      * Whether the principal may still operate on the server's cluster. A reason is a clause.

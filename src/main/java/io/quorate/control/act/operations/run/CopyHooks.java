@@ -8,19 +8,6 @@ import io.quorate.model.copy.ErasePermit;
 /** The {@code CopyProcesses} hooks, which copy data to a server that has no clone plugin. */
 public interface CopyHooks {
 
-    CopyHooks NONE = new CopyHooks() {
-        @Override
-        public boolean areConfigured(Provisioning operation) {
-            return false;
-        }
-
-        @Override
-        public void run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId)
-                throws StepFailure {
-            throw new StepFailure("CopyProcesses is empty");
-        }
-    };
-
     boolean areConfigured(Provisioning operation);
 
     /**

@@ -8,7 +8,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.model.users.RightsCheck;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -39,90 +38,14 @@ public record OperationServices(
         Supplier<String> exportDirectory,
         RightsCheck rights) {
 
-    /** Creates services with no known equivalent coordinates and no listener for role swaps. */
-    public OperationServices(
-            String node,
-            ReplicatedLog log,
-            ServerGateways gateways,
-            View view,
-            Refresher refresher,
-            Supplier<OperationPolicy> policySupplier,
-            Tasks tasks) {
-        this(
-                node,
-                log,
-                gateways,
-                view,
-                refresher,
-                policySupplier,
-                tasks,
-                new EquivalenceRegistry(),
-                RoleSwapListener.NONE,
-                CopyHooks.NONE,
-                () -> "",
-                RightsCheck.NONE);
-    }
-
     /** The current policy. */
     public OperationPolicy policy() {
         return policySupplier.get();
     }
 
-    /** A copy with this listener for role swaps. */
-    public OperationServices withRoleSwapListener(RoleSwapListener listener) {
-        return new OperationServices(
-                node,
-                log,
-                gateways,
-                view,
-                refresher,
-                policySupplier,
-                tasks,
-                equivalences,
-                listener,
-                copyHooks,
-                exportDirectory,
-                rights);
-    }
-
-    public OperationServices withProvisioning(CopyHooks hooks, Supplier<String> directory) {
-        return new OperationServices(
-                node,
-                log,
-                gateways,
-                view,
-                refresher,
-                policySupplier,
-                tasks,
-                equivalences,
-                roleSwapListener,
-                hooks,
-                directory,
-                rights);
-    }
-
-    public OperationServices withRights(RightsCheck check) {
-        return new OperationServices(
-                node,
-                log,
-                gateways,
-                view,
-                refresher,
-                policySupplier,
-                tasks,
-                equivalences,
-                roleSwapListener,
-                copyHooks,
-                exportDirectory,
-                check);
-    }
-
     /** A listener for a replica that swaps roles with its source. Called on any thread; must not block. */
     @FunctionalInterface
     public interface RoleSwapListener {
-
-        RoleSwapListener NONE = (promoted, demoted) -> CompletableFuture.completedFuture(null);
-
         /**
          * Reports that {@code promoted} is now the source of {@code demoted}. The stage completes when the listener has
          * finished.

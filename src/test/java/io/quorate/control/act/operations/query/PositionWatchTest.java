@@ -9,6 +9,7 @@ import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.run.FakeServers;
 import io.quorate.control.act.operations.run.OperationServices;
+import io.quorate.control.act.operations.run.TestOperationServices;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Topologies;
@@ -30,7 +31,7 @@ class PositionWatchTest {
         Topology topology = Topologies.parse("db1 primary\n+ db2 read=bin.000002:900 exec=bin.000002:900");
         FakeServers servers = FakeServers.of(topology);
         servers.server("db2").setChannelName(channel);
-        OperationServices services = new OperationServices(
+        OperationServices services = TestOperationServices.of(
                 "node1",
                 new FakeLog(),
                 servers,

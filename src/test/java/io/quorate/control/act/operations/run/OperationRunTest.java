@@ -58,7 +58,7 @@ class OperationRunTest {
 
     private final Operation relocation = new Relocate(key("db2"), key("db3"));
 
-    private final OperationServices services = new OperationServices(
+    private final OperationServices services = TestOperationServices.of(
             "node1",
             log,
             servers,
@@ -120,7 +120,7 @@ class OperationRunTest {
         FakeServers fakes = FakeServers.of(cluster);
         fakes.server("db3").failOn("listBinaryLogs", ProbeFailure.Kind.TIMEOUT);
 
-        OperationReport report = new Operations(new OperationServices(
+        OperationReport report = new Operations(TestOperationServices.of(
                         "node1",
                         log,
                         fakes,

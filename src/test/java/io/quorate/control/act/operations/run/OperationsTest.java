@@ -34,7 +34,7 @@ class OperationsTest {
     private final FakeLog log = new FakeLog();
     private final ManualTasks tasks = new ManualTasks();
     private final CompletableFuture<Void> serverRefreshed = new CompletableFuture<>();
-    private final Operations operations = new Operations(new OperationServices(
+    private final Operations operations = new Operations(TestOperationServices.of(
             "node1",
             log,
             servers,
