@@ -257,7 +257,8 @@ public record LastKnownServer(
                 failedObservation.latency());
     }
 
-    private Instance toInstance() {
+    /** Has no positions. */
+    public Instance toInstance() {
         return new Instance(
                 key,
                 profile.alias(),

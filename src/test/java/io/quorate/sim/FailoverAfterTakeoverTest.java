@@ -13,6 +13,7 @@ import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.List;
@@ -122,6 +123,43 @@ class FailoverAfterTakeoverTest {
             sim.faults().restart("db1", /* isWritable= */ false, 0);
             sim.await("a new primary", () -> sim.servers().stream().anyMatch(SimServer::isWritable));
             assertNoCommitIsLost(sim);
+        });
+    }
+
+    /** The target's record still lists the old primary's acknowledger, which is in the target's data center. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatThePolicyExcludesDoesNotAcknowledgeAnUnreachableTarget(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(DurabilityKeys.DURABILITY, "lossless-cross-dc");
+            sim.server("db1").setLocation(new ServerLocation("east", "", ""));
+            List.of("db2", "db3").forEach(host -> sim.server(host).setLocation(new ServerLocation("west", "", "")));
+            sim.start();
+            sim.sleep(Duration.ofSeconds(15));
+            SimServer acknowledger = sim.server(LosslessChecks.recordOf(sim, sim.key("db1"))
+                    .servers()
+                    .first()
+                    .host());
+            SimServer target = sim.server(acknowledger.name().equals("db2") ? "db3" : "db2");
+            sim.faults()
+                    .beforeStatement(
+                            _ -> target.isWritable(),
+                            () -> sim.faults().beginOutage(target.name(), Faults.Outage.CUT_FROM_NODES));
+            sim.faults()
+                    .onStatement(
+                            statement -> statement.server() == acknowledger
+                                    && statement.kind() == Statement.Kind.CHANGE_SOURCE,
+                            StatementOutcome.FAIL);
+
+            var _ = sim.takeOver("db1", Optional.of(target.name()));
+            sim.await(
+                    "the move",
+                    () -> acknowledger.source().equals(Optional.of(target.key())) && acknowledger.isReplicating());
+
+            assertThat(acknowledger.instance().semiSync().replicaEnabled()).isFalse();
         });
     }
 

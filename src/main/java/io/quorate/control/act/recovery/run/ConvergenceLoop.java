@@ -22,6 +22,7 @@ import io.quorate.model.Blockage;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
@@ -141,6 +142,11 @@ public record ConvergenceLoop(
             } catch (ServerException unreachable) {
                 return Optional.empty();
             }
+        }
+
+        @Override
+        public Optional<Instance> lastKnown(InstanceKey key) {
+            return Optional.ofNullable(state().fleet().lastKnown().get(key)).map(LastKnownServer::toInstance);
         }
 
         @Override

@@ -36,6 +36,9 @@ public record ConvergenceInput(
         /** A probe that is newer than that of the converging server; empty if the server does not answer. */
         Optional<Instance> probe(InstanceKey key);
 
+        /** The server's stored settings and location, without positions. */
+        Optional<Instance> lastKnown(InstanceKey key);
+
         boolean isFenced(InstanceKey key);
 
         /** Whether a server that has just been probed may have started after the recovery began. */

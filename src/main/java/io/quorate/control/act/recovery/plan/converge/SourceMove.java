@@ -278,10 +278,9 @@ final class SourceMove {
     private Optional<Step> semiSyncStep() {
         SemiSync semiSync = input.server().semiSync();
         // The record also lists the old primary's acknowledgers, which the policy may not allow below the new one.
-        // A source that cannot be read may be waiting for this replica, so the record alone decides then.
         boolean acknowledges = input.isRecordedAcknowledger()
-                && input.others().probe(wanted).stream()
-                        .allMatch(primary -> AcknowledgerChoice.checkPolicy(
+                && input.others().probe(wanted).or(() -> input.others().lastKnown(wanted)).stream()
+                        .anyMatch(primary -> AcknowledgerChoice.checkPolicy(
                                         input.policy().durability(), primary, input.server())
                                 .isAllowed());
         return input.others()

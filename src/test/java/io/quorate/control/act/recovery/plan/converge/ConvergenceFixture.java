@@ -46,6 +46,11 @@ public record ConvergenceFixture(Topology topology, Set<InstanceKey> fenced) imp
     }
 
     @Override
+    public Optional<Instance> lastKnown(InstanceKey key) {
+        return topology.member(key).flatMap(Member::instance);
+    }
+
+    @Override
     public boolean isFenced(InstanceKey key) {
         return fenced.contains(key);
     }
