@@ -8,6 +8,7 @@ import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.OutagePeriod;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +73,8 @@ final class RecoveryCheck {
                 || faults.wasLagInjected(checked, steadySince)
                 || faults.hadFailedStatement(failure.server, steadySince)
                 || wasForcedFailoverRefused()
-                || wasRefusedForStalledReplica();
+                || wasRefusedForStalledReplica()
+                || hasReplicaBegunToConnect();
         int waitSeconds = checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS)
                 + (failure.outage == Faults.Outage.KILL ? 0 : checked.setting(RecoveryKeys.PRIMARY_STALL_SECONDS));
         return Math.max(failure.startNanos, faults.lastNodeFaultEnd())
@@ -96,6 +98,15 @@ final class RecoveryCheck {
                         .filter(recovery -> Invariants.toSimulatedNanos(recovery.startedAt()) >= failure.startNanos)
                         .flatMap(recovery -> recovery.result().stream())
                         .anyMatch(RecoveryRecord.Result::hasChangedNothing);
+    }
+
+    /** When its stall ends, a MariaDB replica connects to the silent primary, and cannot be stopped until that attempt times out. */
+    private boolean hasReplicaBegunToConnect() {
+        return failure.outage != Faults.Outage.KILL
+                && failure.server.flavor() == Flavor.MARIADB
+                && checked.servers().stream()
+                        .anyMatch(replica -> replica.wasStalledSince(failure.startNanos)
+                                && !replica.wasStalledSince(sim.clock().nanoTime()));
     }
 
     /** A replica that Quorate can prove complete, and may promote; empty if the invariant does not apply. */
