@@ -120,6 +120,14 @@ final class LosslessChecks implements SimRaft.Listener {
                 && cluster.servers().stream().noneMatch(server -> server.hasRowOf(write));
     }
 
+    /** Crashes have taken the commit from the storage of its primary, and of every replica that had received it. */
+    private boolean hasLostEveryCopy(Write write) {
+        AffectedWrites affected = sim.faults().affectedWrites();
+        return !write.receivers().isEmpty()
+                && affected.wasLostBy(write.server(), write)
+                && write.receivers().stream().allMatch(host -> affected.wasLostBy(sim.server(host), write));
+    }
+
     /** Nothing is lost yet: the old primary stays read-only, and the failover is completed when its candidate returns. */
     private boolean awaitsCandidate(Write write, SimServer oldPrimary) {
         return oldPrimary.isReadOnly()
@@ -166,6 +174,7 @@ final class LosslessChecks implements SimRaft.Listener {
                     && !sim.faults().affectedWrites().mayBeMissingOn(primary.get(), write)
                     && !staysReadOnlyForLossOf(write, primary.get())
                     && !awaitsCandidate(write, primary.get())
+                    && !(write.server() == primary.get() && hasLostEveryCopy(write))
                     && !hasLostOnlyCopy(write, primary.get())) {
                 throw new InvariantViolation(
                         Invariant.LOSSLESS,
