@@ -7,8 +7,6 @@ import io.quorate.model.Verdict;
 @FunctionalInterface
 public interface RightsCheck {
 
-    /** Permits all work. */
-
     /**
      * Whether the principal may still operate on the server's cluster. A reason is a clause.
      *
