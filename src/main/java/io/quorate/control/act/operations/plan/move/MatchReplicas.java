@@ -25,8 +25,7 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
 
     @Override
     public String describe() {
-        return "match the replicas of " + source + " below " + below
-                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
+        return "match the replicas of " + source + " below " + below + ReplicaSelection.describe(pattern);
     }
 
     @Override

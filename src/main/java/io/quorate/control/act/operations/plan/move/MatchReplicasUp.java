@@ -24,8 +24,7 @@ public record MatchReplicasUp(InstanceKey source, String pattern) implements Ope
 
     @Override
     public String describe() {
-        return "match the replicas of " + source + " below its source"
-                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
+        return "match the replicas of " + source + " below its source" + ReplicaSelection.describe(pattern);
     }
 
     @Override

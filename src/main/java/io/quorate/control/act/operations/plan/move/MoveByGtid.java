@@ -1,7 +1,5 @@
 package io.quorate.control.act.operations.plan.move;
 
-import io.quorate.control.act.operations.plan.Operation;
-import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
@@ -9,11 +7,9 @@ import io.quorate.control.act.operations.plan.Prediction;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Topology;
-import java.util.List;
 
 /** Moves a replica below any server, using only GTIDs. */
-public record MoveByGtid(InstanceKey replica, InstanceKey below) implements Operation {
+public record MoveByGtid(InstanceKey replica, InstanceKey below) implements SingleMove {
 
     @Override
     public String name() {
@@ -23,16 +19,6 @@ public record MoveByGtid(InstanceKey replica, InstanceKey below) implements Oper
     @Override
     public String describe() {
         return "move " + replica + " below " + below + " by GTID";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica, below);
-    }
-
-    @Override
-    public OperationScope scope(Topology knownTopology) {
-        return OperationScope.changing(List.of(replica)).alsoProbing(List.of(below));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.quorate.control.act.operations.plan.move;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.EquivalentCoordinates.ServerCoordinates;
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -30,7 +29,7 @@ import java.util.Optional;
  * Moves an idle replica using equivalent coordinates recorded by an earlier move. Refuses if the target's
  * {@code server_uuid} has changed since, or if its binary log was reset and now ends before those coordinates.
  */
-public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements Operation {
+public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements SingleMove {
 
     @Override
     public String name() {
@@ -40,11 +39,6 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
     @Override
     public String describe() {
         return "move " + replica + " below " + below + " by equivalent coordinates";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica, below);
     }
 
     @Override

@@ -22,8 +22,7 @@ public record MoveReplicasByGtid(InstanceKey source, InstanceKey below, String p
 
     @Override
     public String describe() {
-        return "move the replicas of " + source + " below " + below + " by GTID"
-                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
+        return "move the replicas of " + source + " below " + below + " by GTID" + ReplicaSelection.describe(pattern);
     }
 
     @Override

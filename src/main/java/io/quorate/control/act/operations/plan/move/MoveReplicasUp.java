@@ -36,8 +36,7 @@ public record MoveReplicasUp(InstanceKey source, String pattern) implements Oper
 
     @Override
     public String describe() {
-        return "move the replicas of " + source + " up one level"
-                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
+        return "move the replicas of " + source + " up one level" + ReplicaSelection.describe(pattern);
     }
 
     @Override

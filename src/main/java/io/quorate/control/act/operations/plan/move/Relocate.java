@@ -11,11 +11,10 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
-import java.util.List;
 import java.util.Optional;
 
 /** Moves a replica below another server, choosing a safe method. */
-public record Relocate(InstanceKey replica, InstanceKey below) implements Operation {
+public record Relocate(InstanceKey replica, InstanceKey below) implements SingleMove {
 
     @Override
     public String name() {
@@ -25,11 +24,6 @@ public record Relocate(InstanceKey replica, InstanceKey below) implements Operat
     @Override
     public String describe() {
         return "relocate " + replica + " below " + below;
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica, below);
     }
 
     @Override

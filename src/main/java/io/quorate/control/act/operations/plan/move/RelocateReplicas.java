@@ -30,8 +30,7 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
 
     @Override
     public String describe() {
-        return "relocate the replicas of " + source + " below " + below
-                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
+        return "relocate the replicas of " + source + " below " + below + ReplicaSelection.describe(pattern);
     }
 
     @Override

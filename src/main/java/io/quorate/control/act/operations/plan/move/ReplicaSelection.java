@@ -77,4 +77,8 @@ final class ReplicaSelection {
                     "the pattern is matched against host:port"));
         }
     }
+
+    static String describe(String pattern) {
+        return pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'";
+    }
 }

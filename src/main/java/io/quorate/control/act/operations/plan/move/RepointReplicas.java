@@ -22,8 +22,7 @@ public record RepointReplicas(InstanceKey source, InstanceKey below, String patt
 
     @Override
     public String describe() {
-        return "repoint the replicas of " + source + " at " + below
-                + (pattern.isEmpty() ? "" : ", only those matching '" + pattern + "'");
+        return "repoint the replicas of " + source + " at " + below + ReplicaSelection.describe(pattern);
     }
 
     @Override

@@ -29,16 +29,8 @@ import java.util.function.Function;
 public final class IntermediatePlanner implements RelocationPlanner {
 
     @Override
-    public Optional<RelocationRound> next(RelocationState state, List<RelocationRound> previousRounds) {
-        return next(state, previousRounds, state.immediateReplicas())
-                .or(() -> next(state, previousRounds, state.postponedReplicas()));
-    }
-
-    private static Optional<RelocationRound> next(
+    public Optional<RelocationRound> next(
             RelocationState state, List<RelocationRound> previousRounds, List<InstanceKey> replicas) {
-        if (replicas.isEmpty()) {
-            return Optional.empty();
-        }
         RelocationAttempts attempts = new RelocationAttempts(state, previousRounds);
         SiblingTargets siblingTargets = SiblingTargets.of(state);
         return firstPossibleRound(
