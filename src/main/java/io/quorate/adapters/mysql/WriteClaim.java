@@ -37,7 +37,7 @@ public record WriteClaim(Kind kind, String holder, Check lease, Check precedence
         }
     }
 
-    /** For {@code quorate prepare}. Nobody ends the sessions of this claim. */
+    /** For {@code quorate prepare}. The sessions of this claim are not marked, so no node kills them. */
     public static WriteClaim withoutLeader(String holder) {
         return new WriteClaim(Kind.WITHOUT_LEADER, holder, Verdict::allowed, Verdict::allowed);
     }

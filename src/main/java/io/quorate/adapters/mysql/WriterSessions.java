@@ -167,8 +167,7 @@ public final class WriterSessions {
             SessionActivity activity = activities.get(id);
             if (activity == SessionActivity.IDLE || activity == SessionActivity.INTERRUPTIBLE) {
                 if (killed.add(id)) {
-                    LOG.info(
-                            "Killing session {} on {}, which an earlier leader or an abandoned call has left", id, key);
+                    LOG.info("Killing Quorate's session {} on {}, so that a late statement takes no effect", id, key);
                 }
                 session.kill(id);
             }

@@ -28,7 +28,7 @@ class SessionsWithoutLocksIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
-    void theNextLeaderKillsOnlyTheSessionsOfEarlierWriters(ServerDistribution version) throws SQLException {
+    void onlyTheSessionsOfEarlierWritersAndFencesAreKilled(ServerDistribution version) throws SQLException {
         try (MySqlFixture fixture = new MySqlFixture()) {
             fixture.assumeAvailable(version);
             SandboxServer server = fixture.sandbox().start(version);
@@ -46,6 +46,18 @@ class SessionsWithoutLocksIT {
                 assertThatThrownBy(() -> run(writer, "SELECT 1")).isInstanceOf(SQLException.class);
                 assertThat(run(reader, "SELECT 1")).hasSize(1);
                 assertThat(run(otherAccount, "SELECT 1")).hasSize(1);
+            }
+            try (Connection fence = connect(server);
+                    Connection follower = connect(server)) {
+                var _ = new WriterSessions()
+                        .admit(server.key(), WriteClaim.isolationFence(), commands(fence, /* hasLocks= */ false));
+                SessionCommands commands = commands(follower, /* hasLocks= */ false);
+
+                assertThat(WriterSessions.endIsolationFences(server.key(), commands))
+                        .isFalse();
+                await().until(() -> WriterSessions.endIsolationFences(server.key(), commands));
+
+                assertThatThrownBy(() -> run(fence, "SELECT 1")).isInstanceOf(SQLException.class);
             }
         }
     }

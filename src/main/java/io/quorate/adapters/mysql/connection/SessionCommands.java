@@ -23,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Marks a session with one of a few named locks, whose holders any account can list. A session takes only one lock, because
  * before MySQL 5.7 a second would release the first.
  *
- * <p>A strict Galera node has no named locks. There the only mark is a default schema, which the process list shows, and
- * only the leader ends sessions. A binlog server has
- * neither, so its sessions stay unmarked.
+ * <p>A strict Galera node has no named locks. There the only mark is a default schema, which the process list shows, so
+ * ending the sessions of one {@link Mark} also ends those of the other. A binlog server has neither, so its sessions stay unmarked.
  */
 public final class SessionCommands implements WriterSessions.Commands<SQLException> {
 
@@ -99,7 +98,7 @@ public final class SessionCommands implements WriterSessions.Commands<SQLExcepti
     public Set<Long> listMarked(Mark mark) throws SQLException {
         List<Row> holders = queryIfSupported(Locks.of(mark).list()).orElse(null);
         if (holders == null) {
-            return mark == Mark.WRITER ? listMarkedBySchema() : Set.of();
+            return listMarkedBySchema();
         }
         return Stream.of(Row.firstOf(holders).orElse("").split(","))
                 .filter(id -> id.matches("\\d{1,18}"))
