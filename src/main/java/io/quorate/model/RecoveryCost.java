@@ -57,7 +57,7 @@ public record RecoveryCost(Reason reason, Optional<Loss> transactions, Optional<
                 Verdict.POSSIBLY_LOST, "the failover has found signs that the successor lacks commits; see its errors"),
         OLD_PRIMARY_NOT_DURABLE(
                 Verdict.POSSIBLY_LOST,
-                "the old primary did not sync every commit, so its restart may have erased the last ones"),
+                "the failed primary did not sync every commit, so its restart may have erased the last ones"),
         ACKNOWLEDGEMENT_UNKNOWN(
                 Verdict.POSSIBLY_LOST,
                 "the successor lacks transactions of the old primary, and nothing shows whether clients saw them succeed"),

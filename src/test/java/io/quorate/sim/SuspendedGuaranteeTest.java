@@ -10,6 +10,8 @@ import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostCommits.Certainty;
+import io.quorate.model.RecoveryCost;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
@@ -228,6 +230,25 @@ class SuspendedGuaranteeTest {
 
             assertThat(sim.waitUntil(sim.server("db1")::isWritable, SEVERAL_ATTEMPTS))
                     .isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, PRIMARY_NOT_REPLACED", "false, OLD_PRIMARY_NOT_DURABLE"})
+    void aReopeningStatesThatThePrimaryMayHaveLostCommits(boolean isDurable, RecoveryCost.Reason reason) {
+        Simulation.run(sim -> {
+            start(sim, Map.of("recoverPrimary", "false"));
+            sim.server("db1").setDurable(isDurable);
+            sim.faults().kill("db1");
+            sim.faults().endOutage("db1");
+
+            sim.await("the reopening", sim.server("db1")::isWritable);
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.recoveries())
+                    .filteredOn(recovery -> recovery.kind() == RecoveryKind.WRITABILITY)
+                    .extracting(recovery -> recovery.cost().orElseThrow().reason())
+                    .containsExactly(reason);
         });
     }
 

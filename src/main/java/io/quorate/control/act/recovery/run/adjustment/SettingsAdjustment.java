@@ -12,7 +12,12 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecordEntry.WritableBeforeRestart;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
 import io.quorate.model.Verdict;
 import java.time.Duration;
@@ -100,14 +105,27 @@ public final class SettingsAdjustment implements Procedure {
             return unsuccessful("some steps failed; " + primary + " may be unchanged");
         }
         Optional<Instance> server = probedTopology.instance(primary);
+        RecoveryRecord.Result result = progress.successResult(
+                primary,
+                server.map(Instance::alias).orElse(""),
+                "NotMasterRecovery",
+                server.map(instance -> instance.binaryLog().coordinates()).orElse(BinlogCoordinates.NONE));
+        boolean mayHaveLostCommits = probedTopology
+                .member(primary)
+                .filter(SettingsAdjustment::hasRestartedWithoutSyncing)
+                .isPresent();
         return new ProcedureResult(
-                progress.successResult(
-                        primary,
-                        server.map(Instance::alias).orElse(""),
-                        "NotMasterRecovery",
-                        server.map(instance -> instance.binaryLog().coordinates())
-                                .orElse(BinlogCoordinates.NONE)),
+                mayHaveLostCommits
+                        ? result.withCost(RecoveryCost.of(RecoveryCost.Reason.OLD_PRIMARY_NOT_DURABLE))
+                        : result,
                 Verdict.allowed());
+    }
+
+    private static boolean hasRestartedWithoutSyncing(Member primary) {
+        return (primary.record().has(WritableBeforeRestart.class)
+                        || PrimaryRole.pendingRestore(primary).isPresent())
+                && !SettingRule.syncsEveryCommit(
+                        primary.instance().orElseThrow().settings());
     }
 
     private ProcedureResult unsuccessful(String reason) {
