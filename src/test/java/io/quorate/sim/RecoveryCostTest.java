@@ -160,6 +160,9 @@ class RecoveryCostTest {
                 assertThat(sim.server("db3").source()).contains(sim.key("db2"));
             } else {
                 assertNames(cost(sim), last);
+                assertThat(latest(sim).result().orElseThrow().errors())
+                        .as("the planned count")
+                        .noneMatch(error -> error.contains("2 transactions"));
             }
         });
     }

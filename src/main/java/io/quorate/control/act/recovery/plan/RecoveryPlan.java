@@ -5,11 +5,14 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord.Loss;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The successor of a failed primary, and the steps of the failover. If {@code catchUp}, {@code promotion} or
@@ -23,8 +26,7 @@ import java.util.function.Function;
  * @param fencing fences the failed primary, best effort: before {@code makeWritable} if that server is reachable,
  *     otherwise in the background
  * @param lostReplicas replicas that cannot be repointed, each with the reason
- * @param lossDescriptions one sentence for each of the {@code replicasAhead}, and then one for the {@code loss}
- * @param replicasAhead reachable replicas with transactions that the successor does not get
+ * @param lossByReplica describes the transactions that the successor does not get from each reachable replica
  * @param loss the transactions that only the failed primary has; empty if none are known
  * @param method orchestrator's name for the way replicas were compared and repointed, such as
  *     {@code MasterRecoveryGTID}
@@ -33,6 +35,7 @@ import java.util.function.Function;
  *     policy or by naming the successor
  */
 public record RecoveryPlan(
+        InstanceKey failed,
         InstanceKey successor,
         Plan catchUp,
         Plan promotion,
@@ -40,8 +43,7 @@ public record RecoveryPlan(
         Plan repointing,
         Plan fencing,
         SortedMap<InstanceKey, String> lostReplicas,
-        List<String> lossDescriptions,
-        List<InstanceKey> replicasAhead,
+        Map<InstanceKey, String> lossByReplica,
         Optional<Loss> loss,
         List<CandidateVerdict> verdicts,
         String method,
@@ -51,8 +53,7 @@ public record RecoveryPlan(
 
     public RecoveryPlan {
         lostReplicas = Collections.unmodifiableSortedMap(new TreeMap<>(lostReplicas));
-        lossDescriptions = List.copyOf(lossDescriptions);
-        replicasAhead = List.copyOf(replicasAhead);
+        lossByReplica = Collections.unmodifiableMap(new LinkedHashMap<>(lossByReplica));
         verdicts = List.copyOf(verdicts);
     }
 
@@ -61,17 +62,26 @@ public record RecoveryPlan(
         return catchUp.then(promotion).then(makeWritable);
     }
 
-    /** Whether a reachable replica has transactions that the successor will not get. */
-    public boolean leavesTransactionsBehind() {
-        return !replicasAhead.isEmpty();
+    public List<InstanceKey> replicasAhead() {
+        return List.copyOf(lossByReplica.keySet());
     }
 
-    /** This plan, once the successor has got everything from the {@link #replicasAhead} after all. */
-    public RecoveryPlan withoutReplicasAhead() {
+    public boolean leavesTransactionsBehind() {
+        return !lossByReplica.isEmpty();
+    }
+
+    public List<String> lossDescriptions() {
+        return Stream.concat(lossByReplica.values().stream(), loss.map(lost -> lost.describe(failed)).stream())
+                .toList();
+    }
+
+    /** This plan, once the successor has got more from the {@link #replicasAhead} than planned. */
+    public RecoveryPlan withLossByReplica(Map<InstanceKey, String> remaining) {
         SortedMap<InstanceKey, String> unmoved = new TreeMap<>(lostReplicas);
-        replicasAhead.forEach(
-                key -> unmoved.replace(key, "it was ahead of " + successor + " when the moves were planned"));
+        replicasAhead()
+                .forEach(key -> unmoved.replace(key, "it was ahead of " + successor + " when the moves were planned"));
         return new RecoveryPlan(
+                failed,
                 successor,
                 catchUp,
                 promotion,
@@ -79,8 +89,7 @@ public record RecoveryPlan(
                 repointing,
                 fencing,
                 unmoved,
-                lossDescriptions.subList(replicasAhead.size(), lossDescriptions.size()),
-                List.of(),
+                remaining,
                 loss,
                 verdicts,
                 method,
@@ -118,7 +127,7 @@ public record RecoveryPlan(
         text.append(stepsUntilWritable().then(repointing));
         lostReplicas.forEach((key, reason) ->
                 text.append("lost: ").append(key).append(": ").append(reason).append('\n'));
-        lossDescriptions.forEach(description -> text.append(description).append('\n'));
+        lossDescriptions().forEach(description -> text.append(description).append('\n'));
         return text.toString();
     }
 }

@@ -251,6 +251,7 @@ public final class DeadPrimaryPlanner {
                 FailoverRoles.assign(failure, policy, successor.instance(), repointPlan.moves(), attached);
         PromotionSteps steps = new PromotionSteps(policy, failure, roles);
         return new RecoveryPlan(
+                failure.failed(),
                 successor.key(),
                 new CatchUpSteps(policy).plan(successor, catchUp),
                 steps.promotion(successor, catchUp, repointPlan.moves()),
@@ -258,8 +259,7 @@ public final class DeadPrimaryPlanner {
                 steps.repoint(successor.instance(), repointPlan.moves()),
                 new FencingSteps(policy, failure).fence(failure.failed()),
                 repointPlan.lostReplicas(),
-                losses.descriptions(),
-                selection.replicasAhead(winner).stream().map(Candidate::key).toList(),
+                selection.lossByReplica(winner),
                 losses.unreceived(),
                 selection.verdicts(winner),
                 candidateSet.recoveryMethodName(),

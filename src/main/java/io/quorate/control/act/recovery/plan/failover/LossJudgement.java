@@ -59,7 +59,7 @@ final class LossJudgement {
         this.unreceived = isFinal ? UnreceivedTransactions.of(failure, candidateSet) : Optional.empty();
         this.required = isFinal ? checkRequired(failure, winner) : Verdict.allowed();
         this.descriptions = Stream.concat(
-                        selection.lossDescriptions(winner).stream(),
+                        selection.lossByReplica(winner).values().stream(),
                         unreceived.map(loss -> loss.describe(failure.failed())).stream())
                 .toList();
 
@@ -104,10 +104,6 @@ final class LossJudgement {
         return unreceived;
     }
 
-    List<String> descriptions() {
-        return descriptions;
-    }
-
     /** The risk to acknowledged commits. The failover accepts it unless there is a {@link #refusal}. */
     Optional<CommitRisk> risk() {
         return risk;
@@ -140,7 +136,7 @@ final class LossJudgement {
                     + " back, or accept their loss by naming the successor: "
                     + recoverCommand(failure, successor);
             return Optional.of(new Refusal(
-                    selection.lossDescriptions(winner).stream()
+                    selection.lossByReplica(winner).values().stream()
                             .map(description -> description + remedy)
                             .toList(),
                     verdicts));

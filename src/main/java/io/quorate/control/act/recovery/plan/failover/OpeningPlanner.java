@@ -38,6 +38,7 @@ public record OpeningPlanner(RecoveryPolicy policy) {
                         && replicas.stream().noneMatch(replica -> replica.key().equals(key)))
                 .forEach(key -> lost.putIfAbsent(key, "it is unreachable"));
         return new RecoveryPlan(
+                failure.failed(),
                 successor.key(),
                 Plan.EMPTY,
                 Plan.EMPTY,
@@ -47,8 +48,7 @@ public record OpeningPlanner(RecoveryPolicy policy) {
                 Plan.EMPTY,
                 new FencingSteps(policy, failure).fence(failure.failed()),
                 lost,
-                List.of(),
-                List.of(),
+                Map.of(),
                 Optional.empty(),
                 List.of(),
                 CandidateSet.of(failure, DeadPrimaryPlanner.latestPositions(failure))

@@ -9,6 +9,7 @@ import io.quorate.model.ServerLocation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,10 +125,10 @@ final class Selection {
     }
 
     /** One sentence for each replica that holds transactions which the winner cannot get. */
-    List<String> lossDescriptions(Winner winner) {
-        return replicasAhead(winner).stream()
-                .map(replicaAhead -> describeLoss(replicaAhead, winner))
-                .toList();
+    Map<InstanceKey, String> lossByReplica(Winner winner) {
+        Map<InstanceKey, String> losses = new LinkedHashMap<>();
+        replicasAhead(winner).forEach(replica -> losses.put(replica.key(), describeLoss(replica, winner)));
+        return losses;
     }
 
     /** Whether acknowledgements from these replicas are enough for a semi-sync commit. */

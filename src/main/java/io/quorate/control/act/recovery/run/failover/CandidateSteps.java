@@ -1,14 +1,20 @@
 package io.quorate.control.act.recovery.run.failover;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Runs steps on the candidate of a {@link PrimaryFailover}, and excludes a server from promotion if a step fails on it.
@@ -21,7 +27,6 @@ final class CandidateSteps {
 
     CandidateSteps(RecoveryContext context, FailoverState state) {
         this.context = context;
-
         this.state = state;
     }
 
@@ -34,9 +39,47 @@ final class CandidateSteps {
         return steps.isEmpty() || run(candidate, promotion(candidate, steps));
     }
 
+    /** Empty if the step has failed. */
+    Optional<ReplicationStatus> readStatus(ChosenCandidate candidate) throws FailoverAborted {
+        InstanceKey key = candidate.key();
+        ServerSteps read = ServerSteps.of(key, ServerSteps.FailurePolicy.ABORT, new Step.ReadPositions(key));
+        return run(candidate, Plan.of("Check that " + key + " has all transactions", read))
+                ? Optional.ofNullable(candidate.stepsReport.statuses().get(key))
+                : Optional.empty();
+    }
+
+    /** A delayed donor goes on applying, so the candidate may have fetched more than planned by the time it has stopped. */
+    boolean correctLoss(ChosenCandidate candidate) throws FailoverAborted {
+        if (!candidate.plan.leavesTransactionsBehind() || candidate.executedGtids.isEmpty()) {
+            return true;
+        }
+        GtidSet executed =
+                readStatus(candidate).flatMap(ReplicationStatus::executed).orElse(null);
+        if (executed == null) {
+            return false;
+        }
+        candidate.executedGtids = Optional.of(executed);
+        Measurement measurement = state.measurement;
+        List<InstanceKey> ahead = candidate.plan.replicasAhead();
+        if (ahead.stream()
+                .allMatch(key -> measurement.positions().containsKey(key)
+                        && !measurement.connectingReplicas().contains(key)
+                        && measurement.positions().get(key).holdsNoMoreThan(executed))) {
+            candidate.overtakenReplicas = ahead;
+            candidate.plan = candidate.plan.withLossByReplica(Map.of());
+        } else if (state.required
+                .all()
+                .filter(planned -> !planned.contains(executed))
+                .isPresent()) {
+            Map<InstanceKey, String> losses = new LinkedHashMap<>(candidate.plan.lossByReplica());
+            losses.replaceAll((key, _) -> candidate.key() + " lacks transactions that " + key + " received");
+            candidate.plan = candidate.plan.withLossByReplica(losses);
+        }
+        return true;
+    }
+
     /** Runs the other steps of the promotion. */
     boolean reset(ChosenCandidate candidate, List<Step> steps) throws FailoverAborted {
-
         if (steps.isEmpty()) {
             return true;
         }
@@ -65,7 +108,6 @@ final class CandidateSteps {
      */
     boolean evaluateReport(ChosenCandidate candidate, PlanReport report) throws FailoverAborted {
         state.progress.addParticipants(report);
-
         candidate.stepsReport = candidate.stepsReport.then(report);
         if (report.ranToCompletion()) {
             return true;

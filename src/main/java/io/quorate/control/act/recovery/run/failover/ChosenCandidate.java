@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
@@ -49,17 +48,5 @@ final class ChosenCandidate {
 
     InstanceKey key() {
         return plan.successor();
-    }
-
-    /** A delayed donor goes on applying, so the candidate may have fetched more than planned by the time it has stopped. */
-    void correctLoss(GtidSet executed, Measurement measurement) {
-        executedGtids = Optional.of(executed);
-        if (plan.replicasAhead().stream()
-                .allMatch(key -> measurement.positions().containsKey(key)
-                        && !measurement.connectingReplicas().contains(key)
-                        && measurement.positions().get(key).holdsNoMoreThan(executed))) {
-            overtakenReplicas = plan.replicasAhead();
-            plan = plan.withoutReplicasAhead();
-        }
     }
 }

@@ -5,7 +5,6 @@ import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.CommitRisk;
 import io.quorate.control.act.recovery.plan.Freeze;
@@ -33,7 +32,6 @@ import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -266,13 +264,11 @@ public final class PrimaryFailover implements Procedure {
                 && report.mayContinue().isAllowed()
                 && poll.mayWait() instanceof Verdict.Objection evidence) {
             state.progress.addParticipants(report);
-
             throw FailoverAborted.primaryIsBack(evidence.reason());
         }
         Optional<Measurement> measurementAfterStall = watch.alternativeMeasurement();
         if (!report.ranToCompletion() && measurementAfterStall.isPresent()) {
             state.progress.addParticipants(report);
-
             state.replaceMeasurement(measurementAfterStall.get());
             return false;
         }
@@ -329,14 +325,10 @@ public final class PrimaryFailover implements Procedure {
         phaseTimer.enter(FailoverPhase.PROMOTE);
         Deadline returnCheck = tasks.deadline(Opening.PING_VALIDITY);
         InstanceKey key = candidate.key();
-        Plan readPlan = Plan.of(
-                "Check that " + key + " has all transactions",
-                ServerSteps.of(key, ServerSteps.FailurePolicy.ABORT, new Step.ReadPositions(key)));
-        if (!candidateSteps.run(candidate, readPlan)) {
+        ReplicationStatus status = candidateSteps.readStatus(candidate).orElse(null);
+        if (status == null) {
             return false;
         }
-        ReplicationStatus status =
-                Objects.requireNonNull(candidate.stepsReport.statuses().get(key));
         ReplicaPosition position = new ReplicaPosition(key, status.channels(), status.executed());
         if (planner.checkComplete(state.failure, state.measurement, position) instanceof Verdict.Objection shortfall) {
             candidateSteps.recordNotPromoted(key + ": " + shortfall.reason());
@@ -358,16 +350,8 @@ public final class PrimaryFailover implements Procedure {
         List<Step> steps = DeferredReset.apply(candidate.plan.promotion().steps(), candidate, state.failure.topology());
         int stopCount = (int)
                 steps.stream().takeWhile(Step.StopReplication.class::isInstance).count();
-        if (!candidateSteps.stop(candidate, steps.subList(0, stopCount))) {
+        if (!candidateSteps.stop(candidate, steps.subList(0, stopCount)) || !candidateSteps.correctLoss(candidate)) {
             return false;
-        }
-        if (candidate.plan.leavesTransactionsBehind() && candidate.executedGtids.isPresent()) {
-            if (!candidateSteps.run(candidate, readPlan)) {
-                return false;
-            }
-            Objects.requireNonNull(candidate.stepsReport.statuses().get(key))
-                    .executed()
-                    .ifPresent(executed -> candidate.correctLoss(executed, state.measurement));
         }
         if (returnCheck.isExpired()) {
             FailoverAborted.throwIfPrimaryIsBack(oldPrimary.checkStillDown());
