@@ -102,9 +102,10 @@ public interface ServerGateway extends AutoCloseable {
     }
 
     /** Kills the sessions of {@link WriteClaim#isolationFence}. Returns true if there was none, so that no such statement can still arrive. */
-    default boolean endIsolationFences() throws ServerException {
-        return true;
-    }
+    boolean endIsolationFences() throws ServerException;
+
+    /** Whether the server's last change of {@code read_only} came from another account. Only MySQL 8.0 and later record that. */
+    boolean wasReadOnlySetByAnotherAccount() throws ServerException;
 
     /** The current end of the server's binary log; empty if binary logging is off. */
     Optional<BinlogCoordinates> readBinlogEnd() throws ServerException;

@@ -12,6 +12,7 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerVersion;
 import io.quorate.model.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,6 +50,7 @@ class WriterSessionsIT {
                         .as("the node that gave up")
                         .isFalse();
                 cases.aLateIsolationFenceIsEndedByAFollower();
+                cases.anOperatorsReadOnlyIsRecognisedFromMySql8();
                 cases.aSessionInUseIsSpared();
                 cases.anEndedClaimSendsNothing();
                 cases.aWaitingReadOnlyIsCancelled();
@@ -114,6 +116,21 @@ class WriterSessionsIT {
             held.deliver();
             awaitNoMarkedSession();
             assertThat(server.reportsReadOnly()).isFalse();
+            server.execute("SET GLOBAL read_only = 1");
+        }
+
+        void anOperatorsReadOnlyIsRecognisedFromMySql8() throws ServerException {
+            try (ServerWriter writer = gateways().forChanges(key, WriteClaim.isolationFence())) {
+                ServerVersion version = writer.probe().version();
+                writer.setReadOnly(/* withSuperReadOnly= */ !version.isMariaDb(), Duration.ofSeconds(5));
+                assertThat(writer.wasReadOnlySetByAnotherAccount()).isFalse();
+
+                server.execute("SET GLOBAL read_only = 1");
+
+                assertThat(writer.wasReadOnlySetByAnotherAccount())
+                        .isEqualTo(!version.isMariaDb() && version.isAtLeast(8, 0, 0));
+            }
+            server.execute("SET GLOBAL read_only = 0");
             server.execute("SET GLOBAL read_only = 1");
         }
 

@@ -120,6 +120,12 @@ public final class SimGateway implements ServerWriter {
         return connection.endIsolationFences();
     }
 
+    /** As on a server that keeps no record of who has set a variable. */
+    @Override
+    public boolean wasReadOnlySetByAnotherAccount() {
+        return false;
+    }
+
     @Override
     public void onDisconnect(Runnable listener) {
         connection.onDisconnect(listener);

@@ -180,6 +180,14 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
                         session -> WriterSessions.endIsolationFences(key(), new SessionCommands(session))));
     }
 
+    @Override
+    public boolean wasReadOnlySetByAnotherAccount() throws ServerException {
+        return call(
+                callTimeout,
+                session ->
+                        VariableSetter.of(session, "read_only", "super_read_only") == VariableSetter.ANOTHER_ACCOUNT);
+    }
+
     void beforeCall(ServerConnection connection) {}
 
     private boolean sweep(ServerConnection connection) throws SQLException {

@@ -18,16 +18,6 @@ final class NetTimeoutOverride {
 
     private static final String TIMEOUT_VARIABLE = "slave_net_timeout";
 
-    /**
-     * Queries whether Quorate's account was the last to set the variable. Needs MySQL 8.0 or later. The old and the new
-     * variable name each have their own row.
-     */
-    private static final String SET_BY_THIS_ACCOUNT = """
-            SELECT SET_USER = SUBSTRING_INDEX(USER(), '@', 1) FROM performance_schema.variables_info
-            WHERE VARIABLE_NAME IN ('slave_net_timeout', 'replica_net_timeout') AND VARIABLE_SOURCE = 'DYNAMIC'
-            ORDER BY SET_TIME DESC LIMIT 1
-            """;
-
     private static final long ALREADY_LOW_SECONDS = 5;
 
     record TimeoutChange(long originalSeconds, long loweredSeconds) {}
@@ -113,17 +103,8 @@ final class NetTimeoutOverride {
      */
     static boolean isLoweredByQuorate(Session session, long reconnectSeconds) throws SQLException {
         long value = readSeconds(session);
-        try {
-            return (value == reconnectSeconds || value == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS)
-                    && Row.firstOf(session.query(SET_BY_THIS_ACCOUNT))
-                            .filter("1"::equals)
-                            .isPresent();
-        } catch (SQLException e) {
-            if (SqlErrors.isUnknownToServer(e) || SqlErrors.isAccessDenied(e)) {
-                return false;
-            }
-            throw e;
-        }
+        return (value == reconnectSeconds || value == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS)
+                && VariableSetter.of(session, TIMEOUT_VARIABLE, "replica_net_timeout") == VariableSetter.THIS_ACCOUNT;
     }
 
     /**

@@ -491,6 +491,16 @@ public final class RecordingWriter implements ServerWriter {
     }
 
     @Override
+    public boolean endIsolationFences() {
+        return true;
+    }
+
+    @Override
+    public boolean wasReadOnlySetByAnotherAccount() {
+        return false;
+    }
+
+    @Override
     public InstanceKey key() {
         return key;
     }

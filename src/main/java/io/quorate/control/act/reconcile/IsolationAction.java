@@ -108,7 +108,9 @@ final class IsolationAction {
     }
 
     private Decision probeAndDecide(ServerGateway gateway, List<Instance> otherServers) throws ServerException {
-        Decision decision = IsolationRules.decision(repair, gateway.probe(), otherServers);
+        Decision decision = gateway.wasReadOnlySetByAnotherAccount()
+                ? Decision.OBSOLETE
+                : IsolationRules.decision(repair, gateway.probe(), otherServers);
         if (decision == Decision.OBSOLETE) {
             LOG.warn(
                     "{} or its cluster changed after the isolation, so read_only is left unchanged; run set-writeable if the server is still the primary",

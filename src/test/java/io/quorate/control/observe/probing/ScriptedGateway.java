@@ -70,6 +70,16 @@ final class ScriptedGateway implements ServerGateway {
     }
 
     @Override
+    public boolean endIsolationFences() {
+        return true;
+    }
+
+    @Override
+    public boolean wasReadOnlySetByAnotherAccount() {
+        return false;
+    }
+
+    @Override
     public InstanceKey key() {
         return key;
     }

@@ -68,6 +68,7 @@ public final class FakeServer {
     private ReplicationError sqlError = ReplicationError.NONE;
     private boolean isUp;
     private boolean readOnly;
+    volatile boolean isReadOnlyByOperator;
     private boolean isOfflineMode;
     private Optional<ReplicationChannel> channelTemplate;
     private List<BusyClient> busyClients = List.of();
@@ -453,8 +454,14 @@ public final class FakeServer {
         receivedGtids = Optional.empty();
     }
 
+    public synchronized void setReadOnlyByOperator() {
+        readOnly = true;
+        isReadOnlyByOperator = true;
+    }
+
     synchronized void setReadOnly(boolean value) {
         readOnly = value;
+        isReadOnlyByOperator = false;
     }
 
     synchronized ReplicationStatus status() {

@@ -151,6 +151,16 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
+        public boolean endIsolationFences() {
+            return true;
+        }
+
+        @Override
+        public boolean wasReadOnlySetByAnotherAccount() {
+            return server.isReadOnlyByOperator;
+        }
+
+        @Override
         public InstanceKey key() {
             return server.key;
         }

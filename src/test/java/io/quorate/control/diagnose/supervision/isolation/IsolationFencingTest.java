@@ -298,6 +298,22 @@ class IsolationFencingTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOperatorsReadOnlyIsNotUndoneWithTheFence(boolean isFenceInterrupted) {
+        if (isFenceInterrupted) {
+            primary().failOn("readBinlogEnd", ProbeFailure.Kind.TIMEOUT);
+        }
+        isolatePrimary();
+        primary().stopFailing("readBinlogEnd");
+        primary().setReadOnlyByOperator();
+
+        endPartitionAndRestartNode();
+
+        assertThat(primary().isWritable()).isFalse();
+        assertThat(TestTags.of(log.state())).doesNotContainKey(PRIMARY);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, true", "16, false"})
     void aFenceThatACrashOfTheNodeHasInterruptedIsReleasedUnlessItIsOld(int minutesLater, boolean isReleased) {
         primary().failOn("readBinlogEnd", ProbeFailure.Kind.TIMEOUT);
