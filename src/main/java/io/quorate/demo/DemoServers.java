@@ -21,7 +21,10 @@ final class DemoServers {
                 .replicas(replicaCount)
                 .start();
         servers.primary()
-                .execute("SET GLOBAL read_only = OFF", ServerGrant.SEMI_SYNC_PLUGINS.advice() + " TO quorate@'%'");
+                .execute(
+                        "SET GLOBAL read_only = OFF",
+                        ServerGrant.SEMI_SYNC_PLUGINS.advice() + " TO quorate@'%'",
+                        ServerGrant.WRITE_PROBE.advice() + " TO quorate@'%'");
         return servers;
     }
 
