@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 
 /** Posts alerts to Alertmanager's API v2. Alertmanager identifies an alert by its labels, so these never change. */
@@ -23,12 +24,25 @@ record AlertmanagerSender(Receiver.Alertmanager target, JsonPoster poster, Alert
     @Override
     public void send(List<Notification> notifications, Instant now) throws DeliveryException {
         ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
-        notifications.forEach(notification -> write(notification, now, alerts.addObject()));
+        for (Notification notification : notifications) {
+            // Alertmanager rejects an alert that ends before it starts. The start may come from another node's clock.
+            Instant start = Collections.min(List.of(notification.alert().since(), now));
+            if (notification.status().isClosing()) {
+                // If its clock is behind, Alertmanager ignores an earlier end within the alert's period. An empty
+                // period overlaps nothing, and so replaces that period first.
+                write(notification, start, start, alerts.addObject());
+            }
+            write(
+                    notification,
+                    start,
+                    notification.status().isClosing() ? now : now.plus(LIFETIME),
+                    alerts.addObject());
+        }
         poster.post(
                 Secret.of(target.url().reveal().replaceFirst("/+$", "") + "/api/v2/alerts"), authorization(), alerts);
     }
 
-    private void write(Notification notification, Instant now, ObjectNode json) {
+    private void write(Notification notification, Instant start, Instant end, ObjectNode json) {
         Alert alert = notification.alert();
         ObjectNode labels = json.putObject("labels")
                 .put(
@@ -45,9 +59,6 @@ record AlertmanagerSender(Receiver.Alertmanager target, JsonPoster poster, Alert
         }
         ObjectNode annotations = json.putObject("annotations").put("summary", text.summary(alert));
         AlertText.details(alert).forEach(annotations::put);
-        // Alertmanager rejects an alert that ends before it starts. The start may come from another node's clock.
-        Instant start = alert.since().isAfter(now) ? now : alert.since();
-        Instant end = notification.status().isClosing() ? now : now.plus(LIFETIME);
         json.put("startsAt", start.truncatedTo(ChronoUnit.MILLIS).toString());
         json.put("endsAt", end.truncatedTo(ChronoUnit.MILLIS).toString());
         text.link(alert).ifPresent(link -> json.put("generatorURL", link));

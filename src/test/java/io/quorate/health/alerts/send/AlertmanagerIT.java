@@ -4,6 +4,7 @@ import static io.quorate.health.alerts.AlertFixtures.alert;
 import static io.quorate.health.alerts.AlertFixtures.receiver;
 import static io.quorate.health.alerts.AlertFixtures.settings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -69,6 +70,12 @@ class AlertmanagerIT {
 
             send(sender, laterStage, Status.RESOLVED);
             assertThat(activeAlerts()).isEmpty();
+
+            Alert lagging = alert("replica_lagging:1", "A replica lags.");
+            send(sender, lagging, Status.FIRING);
+            Instant aheadOfAlertmanager = Instant.now().plusSeconds(1);
+            sender.send(List.of(Notification.pending("am", lagging, Status.RESOLVED)), aheadOfAlertmanager);
+            await().atMost(Duration.ofMinutes(1)).until(() -> activeAlerts().isEmpty());
 
             send(sender, alert("recovery:1", "The failover succeeded."), Status.EVENT);
             assertThat(activeAlerts().findValuesAsText("alertname")).containsExactly("QuorateRecovery");
