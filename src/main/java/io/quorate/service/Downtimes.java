@@ -10,6 +10,7 @@ import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
+import io.quorate.service.api.v2.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +54,21 @@ public record Downtimes(FleetLookup fleet, Changes changes) {
         return fleet.warningsIfUnknown(key);
     }
 
+    /** Does nothing if the server is not in downtime, and refuses if only its cluster is. */
     public CompletionStage<ReplicatedState> end(Requester requester, InstanceKey key) {
+        ClusterView cluster = fleet.view().clusterOf(key).orElse(null);
+        ClusterDowntime current = fleet.view()
+                .member(key)
+                .flatMap(member -> member.annotations().clusterDowntimeAt(fleet.now()))
+                .orElse(null);
+        if (cluster != null && current != null && downtime(fleet.state(), key).isEmpty()) {
+            changes.authorizer().requireOperator(requester, key);
+            throw new Rejected(
+                    ProblemCode.REFUSED_BY_STATE,
+                    key + " has no downtime of its own. Its cluster " + cluster.alias() + " has one, which "
+                            + current.owner() + " has begun: " + current.reason(),
+                    "End the downtime of the cluster.");
+        }
         return changes.propose(requester, new MetadataChange.EndDowntime(key));
     }
 

@@ -72,6 +72,24 @@ class ClusterDowntimesTest {
     }
 
     @Test
+    void aServerCannotEndTheDowntimeOfItsCluster() {
+        registerCluster();
+        String own = "instances/db2:3306/downtime";
+        send("PUT", DOWNTIME_PATH, "{\"reason\":\"new switch\",\"owner\":\"eva\"}");
+        send("PUT", own, "{\"reason\":\"disk\"}");
+        assertThat(send("DELETE", own, "").status()).isEqualTo(204);
+
+        TestNode.Response refusal = send("DELETE", own, "");
+
+        assertThat(refusal.status()).isEqualTo(409);
+        assertThat(refusal.json().path("detail").asText()).contains("shop", "eva", "new switch");
+        assertThat(node.get("/api/end-downtime/db2/3306").json().path("Code").asText())
+                .isEqualTo("ERROR");
+        send("DELETE", DOWNTIME_PATH, "");
+        assertThat(send("DELETE", own, "").status()).isEqualTo(204);
+    }
+
+    @Test
     void v1BeginsAndEndsADowntimeByClusterNameOrAlias() {
         registerCluster();
         JsonNode response = node.get("/api/begin-cluster-downtime/db1:3306/eva/new%20switch")

@@ -42,7 +42,7 @@ record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
                         .handledAsyncBy(this::beginDowntime),
                 Endpoint.delete(downtimePath, "Ends a server's downtime, if any")
                         .returnsNoContent()
-                        .mayFailWith(UNRESOLVABLE_NAME)
+                        .mayFailWith(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .supportsConditionalRequests()
                         .handledAsyncBy(this::endDowntime),
