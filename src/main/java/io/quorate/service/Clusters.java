@@ -36,9 +36,22 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
         return changes.propose(requester, new MetadataChange.SetAliasOverride(clusterName, alias));
     }
 
-    /** @throws Rejected if the alias is too long or belongs to another cluster */
+    /** @throws Rejected if the alias is too long, cannot stand in a list, or names another cluster */
     public void requireUsableAlias(String clusterName, String alias) {
         requirePublishable(alias);
+        if (alias.contains(",")) {
+            throw new Rejected(
+                    ProblemCode.INVALID_BODY,
+                    "The alias '" + alias + "' contains a comma, which separates aliases in lists; choose another");
+        }
+        Optional<ClusterView> ofAddress = InstanceKey.parse(alias)
+                .flatMap(fleet.view()::clusterOf)
+                .filter(cluster -> !cluster.name().equals(clusterName));
+        if (ofAddress.isPresent()) {
+            throw new Rejected(
+                    ProblemCode.REFUSED_BY_STATE,
+                    alias + " is a server of the cluster " + ofAddress.get().alias() + "; choose another alias");
+        }
         String aliasOwner =
                 fleet.view().clusterByAlias(alias).map(ClusterView::name).orElse(clusterName);
         if (!aliasOwner.equals(clusterName)) {

@@ -186,6 +186,14 @@ class ApiV2ChangesTest {
         assertThat(response.json().path("detail").asText()).contains("If-Match");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'a,b', 400", "pay1:3306, 409", "pay2:3306, 409", "db2:3306, 200", "pay, 200"})
+    void anAliasMustNameOnlyItsOwnCluster(String alias, int status) {
+        assertThat(send("PUT", "clusters/shop/alias", "{\"alias\":\"" + alias + "\"}")
+                        .status())
+                .isEqualTo(status);
+    }
+
     @Test
     void ifMatchRefusesAStaleEtag() {
         String target = "clusters/db1:3306/alias";
