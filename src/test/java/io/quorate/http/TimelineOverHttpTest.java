@@ -109,6 +109,22 @@ class TimelineOverHttpTest {
     }
 
     @Test
+    void aClustersDetectionsIncludeThoseBeforeItsFailover() {
+        replacePrimary("uid-1", RecoveryKind.PRIMARY, "db0", "db1", NOW.minusSeconds(60));
+        FailureSummary failure =
+                node.log.state().recoveries().detections().getFirst().failure();
+        for (int secondsAgo : List.of(59, 58, 10)) {
+            node.log.propose(new RecoveryChange.RegisterDetection(
+                    failure, false, "node1", NOW.minusSeconds(secondsAgo), Duration.ZERO));
+        }
+
+        assertThat(items("detections")).hasSize(4);
+        assertThat(items("detections?cluster=shop"))
+                .as("all but that of the replaced server")
+                .hasSize(3);
+    }
+
+    @Test
     void bothApisGiveTheSameEntryForTheSameChange() {
         replacePrimary("uid-1", RecoveryKind.PRIMARY, "db0", "db1", NOW.minusSeconds(60));
         assertSameEntry(

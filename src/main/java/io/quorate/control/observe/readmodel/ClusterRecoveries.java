@@ -1,17 +1,20 @@
 package io.quorate.control.observe.readmodel;
 
 import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge.Scope;
+import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The recorded recoveries of one cluster, including those under its former names. Former names matter because a cluster
@@ -20,13 +23,13 @@ import java.util.TreeSet;
 public final class ClusterRecoveries {
 
     private final Set<String> currentNames;
-    private final Map<String, Long> lastRecoveryIdByFormerName;
+    private final Map<String, RecoveryRecord> lastByFormerName;
     private final List<RecoveryRecord> recoveries;
 
     private ClusterRecoveries(
-            Set<String> currentNames, Map<String, Long> lastRecoveryIdByFormerName, List<RecoveryRecord> recoveries) {
+            Set<String> currentNames, Map<String, RecoveryRecord> lastByFormerName, List<RecoveryRecord> recoveries) {
         this.currentNames = currentNames;
-        this.lastRecoveryIdByFormerName = lastRecoveryIdByFormerName;
+        this.lastByFormerName = lastByFormerName;
         this.recoveries = recoveries;
     }
 
@@ -36,26 +39,35 @@ public final class ClusterRecoveries {
      * @param recoveries the whole recovery history, of all clusters
      */
     public static ClusterRecoveries of(Topology cluster, String alias, List<RecoveryRecord> recoveries) {
-        Map<String, Long> lastRecoveryIdByFormerName = new HashMap<>();
+        Map<String, RecoveryRecord> lastByFormerName = new HashMap<>();
         recoveries.stream()
                 .filter(recovery -> recovery.kind().replacesPrimary())
                 .filter(recovery -> SuccessorChain.currentSuccessorAfter(recovery, recoveries)
                         .flatMap(cluster::member)
                         .isPresent())
-                .forEach(recovery ->
-                        lastRecoveryIdByFormerName.merge(recovery.failure().clusterName(), recovery.id(), Math::max));
+                .sorted(Comparator.comparingLong(RecoveryRecord::id))
+                .forEach(recovery -> lastByFormerName.put(recovery.failure().clusterName(), recovery));
         Set<String> currentNames = new TreeSet<>(List.of(cluster.name()));
         if (!alias.isEmpty()) {
             currentNames.add(alias);
         }
-        return new ClusterRecoveries(currentNames, lastRecoveryIdByFormerName, recoveries);
+        return new ClusterRecoveries(currentNames, lastByFormerName, recoveries);
     }
 
-    /** Whether the recovery or failure detection with this ID belongs to this cluster. */
-    public boolean includes(long id, FailureSummary failure) {
-        // A former name counts only up to the failover that ended it. Later records under that name belong to another
-        // cluster, such as the old primary when it returns as a standalone server.
-        return hasCurrentName(failure) || id <= lastRecoveryIdByFormerName.getOrDefault(failure.clusterName(), 0L);
+    public boolean includes(RecoveryRecord recovery) {
+        return includes(recovery.failure(), last -> recovery.id() <= last.id());
+    }
+
+    public boolean includes(DetectionRecord detection) {
+        return includes(
+                detection.failure(),
+                last -> last.ended().filter(detection.startedAt()::isAfter).isEmpty());
+    }
+
+    /** A former name counts only up to the failover that ended it. The old primary may return as another cluster of that name. */
+    private boolean includes(FailureSummary failure, Predicate<RecoveryRecord> isNoLaterThan) {
+        RecoveryRecord last = lastByFormerName.get(failure.clusterName());
+        return hasCurrentName(failure) || (last != null && isNoLaterThan.test(last));
     }
 
     private boolean hasCurrentName(FailureSummary failure) {
@@ -69,7 +81,7 @@ public final class ClusterRecoveries {
         recoveries.stream()
                 .filter(recovery ->
                         !recovery.isRunning() && recovery.acknowledgement().isEmpty())
-                .filter(recovery -> includes(recovery.id(), recovery.failure()) && !hasCurrentName(recovery.failure()))
+                .filter(recovery -> includes(recovery) && !hasCurrentName(recovery.failure()))
                 .forEach(recovery -> scopes.add(new Scope(Scope.Kind.UID, recovery.uid())));
         return scopes;
     }

@@ -107,14 +107,17 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
     private Reply recoveries(Call call) {
         FailureFilter failureFilter = failureFilter(call);
-        return list(call, recovery -> failureFilter.matches(recovery.id(), recovery.failure(), recovery.successor()));
+        return list(
+                call,
+                recovery -> failureFilter.matches(
+                        cluster -> cluster.includes(recovery), recovery.failure(), recovery.successor()));
     }
 
     private Reply listForCluster(Call call) {
         ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         ClusterRecoveries clusterRecoveries = ClusterRecoveries.of(
                 cluster.topology(), cluster.alias(), history().recoveries());
-        return list(call, recovery -> clusterRecoveries.includes(recovery.id(), recovery.failure()));
+        return list(call, clusterRecoveries::includes);
     }
 
     private Reply list(Call call, Predicate<RecoveryRecord> filter) {
@@ -149,7 +152,8 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
     /** The cluster and instance filters of a request for recoveries or detections. */
     private interface FailureFilter {
-        boolean matches(long id, FailureSummary failure, Optional<InstanceKey> successor);
+        boolean matches(
+                Predicate<ClusterRecoveries> isIncluded, FailureSummary failure, Optional<InstanceKey> successor);
     }
 
     private FailureFilter failureFilter(Call call) {
@@ -158,12 +162,10 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
                 .map(view -> ClusterRecoveries.of(
                         view.topology(), view.alias(), history().recoveries()));
         Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.parseKey(INSTANCE.name(), text));
-        return (id, failure, successor) -> {
+        return (isIncluded, failure, successor) -> {
             boolean matchesCluster = cluster.isEmpty()
                     || matchesClusterNameOrAlias(failure, cluster.get())
-                    || currentClusterRecoveries
-                            .filter(clusterRecoveries -> clusterRecoveries.includes(id, failure))
-                            .isPresent();
+                    || currentClusterRecoveries.filter(isIncluded).isPresent();
             boolean matchesInstance =
                     instance.isEmpty() || instance.get().equals(failure.key()) || instance.equals(successor);
             return matchesCluster && matchesInstance;
@@ -194,7 +196,8 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
     private Reply detections(Call call) {
         FailureFilter failureFilter = failureFilter(call);
         List<DetectionRecord> matchingRecords = history().detections().stream()
-                .filter(detection -> failureFilter.matches(detection.id(), detection.failure(), Optional.empty()))
+                .filter(detection -> failureFilter.matches(
+                        cluster -> cluster.includes(detection), detection.failure(), Optional.empty()))
                 .toList();
         return Paging.newestFirst(call, matchingRecords, DetectionRecord::id, DetectionDocument::of);
     }
