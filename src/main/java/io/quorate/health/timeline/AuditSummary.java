@@ -15,7 +15,9 @@ final class AuditSummary {
 
     /** The past tense of the verbs that do not simply add "d" or "ed". */
     private static final Map<String, String> PAST_TENSES = Map.ofEntries(
+            Map.entry("apply", "applied"),
             Map.entry("begin", "began"),
+            Map.entry("cancel", "cancelled"),
             Map.entry("commit", "committed"),
             Map.entry("copy", "copied"),
             Map.entry("forget", "forgot"),
@@ -28,6 +30,7 @@ final class AuditSummary {
             Map.entry("skip", "skipped"),
             Map.entry("stop", "stopped"),
             Map.entry("swap", "swapped"),
+            Map.entry("undo", "undid"),
             Map.entry("withdraw", "withdrew"));
 
     /** A background repair that fails says what it cannot do. */

@@ -165,7 +165,12 @@ final class RecoveryAlerts {
                     case SEMI_SYNC -> "Adjusting semi-sync replication on " + server;
                     case WRITABILITY -> "Restoring the primary's settings on " + server;
                 });
-        text.append(isSuccessful(recovery) ? " succeeded." : " failed.");
+        boolean hasPromoted =
+                recovery.kind().replacesPrimary() && recovery.successor().isPresent();
+        text.append(
+                isSuccessful(recovery)
+                        ? " succeeded."
+                        : hasPromoted ? " has changed the primary, with errors." : " failed.");
         recovery.result().ifPresent(result -> {
             if (!result.lostReplicas().isEmpty()) {
                 text.append(" " + Plurals.of(result.lostReplicas().size(), "replica") + " could not be repointed.");

@@ -7,7 +7,7 @@ public enum ProblemCode {
     INVALID_PARAMETER(
             400, "Invalid parameter", "Correct the parameter; the OpenAPI document describes all parameters."),
     INVALID_BODY(400, "Invalid request body", "Send the JSON object that the OpenAPI document describes."),
-    INVALID_REQUEST(400, "Invalid request", "Correct the request as described in 'detail'."),
+    INVALID_REQUEST(400, "Invalid request", "Correct the request, and try again."),
     NOT_AUTHENTICATED(401, "Authentication required", "Send credentials that this node accepts."),
     NOT_PERMITTED(403, "Not permitted", "Use an account with write access, or turn ReadOnly off in the configuration."),
     CROSS_SITE_REQUEST(403, "Cross-site request", "Add the page's origin to HTTPAllowedOrigins if you trust it."),
@@ -26,7 +26,7 @@ public enum ProblemCode {
             "Take snapshots with POST /api/v2/topology-snapshots, or set SnapshotTopologiesIntervalHours."),
     NOT_SET(404, "Not set", "Set the value with a PUT request."),
     METHOD_NOT_ALLOWED(405, "Method not allowed", "Use a method from the Allow header."),
-    REFUSED_BY_STATE(409, "Conflict with the current state", "Resolve the conflict described in 'detail', then retry."),
+    REFUSED_BY_STATE(409, "Conflict with the current state", "Resolve the conflict, and try again."),
     REQUEST_ID_REUSED(409, "The request ID belongs to another request", "Send the request with a new X-Request-Id."),
     /** This node is not a member of a Raft cluster. */
     NO_GROUP(409, "Raft is not enabled", "Send the request to a member of a Raft cluster."),
@@ -37,12 +37,12 @@ public enum ProblemCode {
     IGNORED_BY_FILTER(422, "Server excluded by a filter", "Change the Discovery…Filters in the configuration."),
     UNRESOLVABLE_NAME(422, "The host name cannot be resolved", "Check the name and this node's resolver."),
     NOT_RECOVERED(422, "Nothing was recovered", "Look at the diagnosis of the server: GET /api/v2/analysis."),
-    REFUSED(422, "Request refused", "See 'detail' for the reason."),
-    TOO_MANY_SIGN_INS(429, "Too many sign-in attempts", "Wait for Retry-After seconds, then try again."),
+    REFUSED(422, "Request refused", "Remove the cause, and try again."),
+    TOO_MANY_SIGN_INS(429, "Too many sign-in attempts", "Wait, and try again."),
     /** An operation on the servers failed. */
-    NOT_DONE(502, "Operation failed", "Check the server states in 'detail', then retry."),
+    NOT_DONE(502, "Operation failed", "Check the servers, and try again."),
     INTERNAL_ERROR(500, "Internal error", "Report the error with this node's log file."),
-    NO_LEADER(503, "No leader available", "Nothing was changed: repeat the request after Retry-After seconds."),
+    NO_LEADER(503, "No leader available", "Nothing was changed. Try again in a few seconds."),
     TOO_MANY_WATCHERS(503, "Too many event streams", "Close some streams, or use another node."),
     STORE_FULL(507, "The store is full", "Delete entries, or raise StoreQuotaMegabytes and the heap on every node."),
     OUTCOME_UNKNOWN(

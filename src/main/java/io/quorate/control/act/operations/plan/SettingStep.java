@@ -23,7 +23,9 @@ public sealed interface SettingStep extends Step {
     record ConfigureSemiSync(InstanceKey key, SemiSyncSettings settings) implements SettingStep {
         @Override
         public String describe() {
-            return "set semi-sync to wait " + settings.timeout().toMillis() + " ms for "
+            long days = settings.timeout().toDays();
+            return "set semi-sync to wait "
+                    + (days > 0 ? Plurals.of(days, "day") : settings.timeout().toMillis() + " ms") + " for "
                     + Plurals.of(settings.waitForReplicas(), "replica");
         }
     }
