@@ -1,7 +1,28 @@
 /** Requests to API v2. They never throw: the result holds data or a problem. */
-/** @import { Problem, Request, Resource } from "./types.js" */
+/** @import { Json, Problem, Request, Resource } from "./types.js" */
+
+import { inOwnTime } from "./format.js";
 
 const READ_TIMEOUT_MS = 15_000;
+
+/**
+ * The node's remedies for these problems address programmers.
+ * @type {Record<string, string>}
+ */
+const REMEDIES = {
+    "unknown-path": "Reload the page; the node may have been upgraded.",
+    "unknown-token": "Tokens lists the tokens that you may revoke.",
+    "unknown-cluster": "Clusters lists the known clusters.",
+    "unknown-instance": "Servers lists the known servers, and Discover adds one.",
+    "unknown-recovery": "Recoveries lists the recorded recoveries.",
+    "unknown-detection": "Detections lists the recorded detections.",
+    "unknown-job": "Jobs lists the recorded jobs.",
+    "not-recovered": "The cluster's tab Why and readiness shows its present state.",
+    "not-set": "",
+    "changed-meanwhile": "Reload the page, and try again.",
+    "request-id-reused": "Close the dialog, and begin again.",
+    "outcome-unknown": "Check the result before you try again.",
+};
 
 let reportUnauthorized = () => {};
 
@@ -57,14 +78,19 @@ export async function send({ method, path, body }, requestId) {
             reportUnauthorized();
         }
         const json = await response.json().catch(() => null);
-        // The remedy for invalid input addresses programmers.
-        const remedy = response.status === 400 ? "Correct the value and try again." : json?.remedy;
         return json?.type
-            ? { problem: { ...json, remedy, code: json.type.split(":").pop() } }
+            ? { problem: problemOf(json) }
             : noResponse(`The node or a proxy returned HTTP ${response.status}.`);
     } catch {
         return noResponse("The node did not respond.");
     }
+}
+
+/** @type {(json: Json) => Problem} */
+function problemOf(json) {
+    const code = json.type.split(":").pop();
+    const remedy = json.status === 400 ? "Correct the value and try again." : (REMEDIES[code] ?? json.remedy);
+    return { ...json, code, detail: inOwnTime(json.detail ?? ""), remedy };
 }
 
 /** @param {string} detail */

@@ -198,11 +198,15 @@ export function endSentence(recovery) {
 }
 
 function outcomeSentence(recovery) {
+    const isReplaced = recovery.successor && recovery.successor !== recovery.failed;
+    if (!recovery.successful && recovery.cost && isReplaced) {
+        return `${recovery.successor} replaced ${recovery.failed}, with errors`;
+    }
     if (!recovery.successful) {
         const subject = recovery.isPlanned ? "planned takeover from" : "recovery of";
         return `${subject} ${recovery.failed} failed${recovery.errors[0] ? `: ${recovery.errors[0]}` : ""}`;
     }
-    return recovery.successor
+    return isReplaced
         ? `${recovery.successor} replaced ${recovery.failed}`
         : `recovery of ${recovery.failed} succeeded`;
 }

@@ -83,8 +83,13 @@ function draw() {
     setHiddenHostText(state.session.hiddenHostText);
     const shown = shownCluster(state);
     lastShown = shown?.name ?? lastShown;
+    const hadFocus = modal.open || document.activeElement !== document.body;
     renderPage(page(state, shown, actions));
     drawDialog(state);
+    // The focused control may be gone, such as the button of a dialog that has done its work.
+    if (hadFocus && !modal.open && document.activeElement === document.body) {
+        document.getElementById("main")?.focus({ preventScroll: true });
+    }
     resources.refresh();
     const summary = state.loaded && state.clusters.size > 0 && fleetSummary(state, judgedClusters(state));
     document.title = [summary, document.querySelector("h1")?.textContent, "Quorate"].filter(Boolean).join(" · ");

@@ -122,7 +122,7 @@ export function readRecovery(json) {
         successful: json.isSuccessful ?? null,
         successor: json.successor ?? null,
         lostReplicas: json.lostReplicas ?? [],
-        errors: (json.errors ?? []).filter(Boolean),
+        errors: (json.errors ?? []).filter(Boolean).map(inOwnTime),
         isAcknowledged: json.isAcknowledged ?? false,
         acknowledgement: json.acknowledgement ? readAcknowledgement(json.acknowledgement) : null,
         steps: (json.steps ?? []).map(readStep),

@@ -1,19 +1,24 @@
 /** Commands on a cluster. */
-/** @import { Cluster, Command, CommandGroup, Json, Step } from "../types.js" */
+/** @import { Cluster, Command, CommandGroup, Json, Resource, Step } from "../types.js" */
 import { dryRun, path, send } from "../api.js";
 import { clusterHref } from "../route.js";
 import { addReplica } from "./copies.js";
 import { PERIOD_FIELDS, periodBody, targetField } from "./fields.js";
 import { clusterJobCommands } from "./jobs.js";
 
+/** @param {Cluster} cluster */
+function successorField({ servers, primary }) {
+    const replicas = servers.filter((server) => server.key !== primary && !server.leftBehind);
+    return targetField("New primary", replicas, "Best candidate");
+}
+
 /** @type {(cluster: Cluster, kind: string, label: string) => Command} */
 function promotion(cluster, kind, label) {
-    const replicas = cluster.servers.filter((server) => server.key !== cluster.primary && !server.leftBehind);
     return {
         id: kind,
         label,
         subject: cluster.alias || cluster.name,
-        fields: [targetField("New primary", replicas, "Best candidate")],
+        fields: [successorField(cluster)],
         request: ({ target }) => ({
             method: "POST",
             path: path`clusters/${cluster.name}/${kind}`,
@@ -45,16 +50,39 @@ export function forceFailover(cluster) {
 
 /** @type {(cluster: Cluster, key: string) => Command} */
 export function recover(cluster, key) {
+    const isPrimary = key === cluster.primary;
     return {
         id: "recover",
         label: "Recover",
         subject: key,
         description: "Starts the recovery of this failed server, even if automatic recovery is disabled or blocked.",
-        request: () => ({ method: "POST", path: "recoveries", body: { instance: key } }),
-        preview: () => expectedRecovery(key),
+        fields: isPrimary ? [successorField(cluster)] : [],
+        request: ({ target }) => ({
+            method: "POST",
+            path: "recoveries",
+            body: { instance: key, candidate: target || undefined },
+        }),
+        preview: ({ body }) => {
+            const { candidate } = /** @type {{candidate?: string}} */ (body);
+            return candidate ? expectedPromotion(key, candidate) : expectedRecovery(key);
+        },
         isDestructive: true,
         recovers: cluster,
     };
+}
+
+/**
+ * A recovery with a named successor takes the steps of a forced failover, but accepts no plan ID.
+ * @type {(key: string, target: string) => Promise<Resource>}
+ */
+async function expectedPromotion(key, target) {
+    const diagnosis = await expectedRecovery(key);
+    if (diagnosis.problem) {
+        return diagnosis;
+    }
+    const { data, problem } = await dryRun({ method: "POST", path: path`clusters/${key}/failover`, body: { target } });
+    const risk = "Naming the new primary accepts the loss of any commits that it lacks.";
+    return problem ? { problem } : { data: { ...data, planId: undefined, risks: [risk, ...data.risks] } };
 }
 
 /**

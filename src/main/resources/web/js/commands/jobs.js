@@ -200,7 +200,7 @@ export function jobControls(job) {
     const control = (action, label, description) => ({
         id: `${action}-job`,
         label,
-        subject: `job ${job.id}`,
+        subject: label.endsWith("job") ? String(job.id) : `job ${job.id}`,
         description,
         request: ({ acceptWarnings }) => ({
             method: "POST",

@@ -69,19 +69,20 @@ export function recoveryTable(state, actions, resource) {
         ["Cost", costOf],
         ["Result", resultOf],
         ...FAILURE,
-        ["Promoted", (row) => serverLink(row.result?.successor)],
+        ["Promoted", ({ result, failure }) => result?.successor !== failure.instance && serverLink(result?.successor)],
         ["Writes unavailable", (row) => Number.isFinite(row.writeOutageMillis) && span(row.writeOutageMillis)],
         ["Acknowledged", acknowledgement],
     ]);
 }
 
 /** @param {Json} recovery */
-function resultOf({ result }) {
+function resultOf({ result, cost }) {
     if (!result) {
         return status("recovering", "Running");
     }
     if (!result.isSuccessful) {
-        return status("failing", "Failed");
+        const hasPromoted = result.successor && readCost(cost);
+        return hasPromoted ? status("warning", "Promoted, with errors") : status("failing", "Failed");
     }
     return status("ok", "Succeeded");
 }

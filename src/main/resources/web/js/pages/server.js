@@ -56,6 +56,7 @@ export function serverPage(state, actions) {
     const menu = () => found && actions.dialogs.menu(found.cluster, found.server);
     const home = found && { cluster: found.cluster.name, clusterAlias: found.cluster.alias };
     const findings = found && findingList(state, found.server.findings, found.cluster, actions);
+    const condition = findings ? null : serverStatus(state, key);
     return article(
         serverName(key),
         [
@@ -70,7 +71,7 @@ export function serverPage(state, actions) {
             h(
                 "div",
                 { class: "columns" },
-                section("Status", overview({ ...instance, ...home }, findings ? null : serverStatus(state, key))),
+                section("Status", overview({ ...instance, ...home }, condition, actions)),
                 instance.server?.channels.map(channel),
                 found && lagSection(found.cluster, actions, key),
                 instance.server && settings(instance.server),
@@ -81,8 +82,8 @@ export function serverPage(state, actions) {
     );
 }
 
-/** @type {(instance: Json, condition: View) => View} */
-function overview(instance, condition) {
+/** @type {(instance: Json, condition: View, actions: Actions) => View} */
+function overview(instance, condition, actions) {
     const { notes, location, reach } = instance;
     /** @param {Json} period */
     const note = (period) =>
@@ -96,11 +97,17 @@ function overview(instance, condition) {
         ["Last seen", time(reach.lastSeen)],
         ["Failing since", time(reach.failingSince)],
         ["Location", [location.dataCenter, location.region, location.environment].filter(Boolean).join(", ")],
-        ["Promotion rule", instance.promotionRule],
+        ["Promotion rule", promotionRule(instance, actions)],
         ["Downtime", note(notes.downtime)],
         ["Cluster downtime", note(notes.clusterDowntime)],
         ["Maintenance", note(notes.maintenance)],
     ]);
+}
+
+/** @type {(instance: Json, actions: Actions) => View} */
+function promotionRule({ key, promotionRule: rule, notes }, actions) {
+    const registration = notes.registeredPromotionRule && actions.load(path`instances/${key}/candidate`).data;
+    return h("span", { class: "promotion-rule" }, rule, registration && [", until ", time(registration.expiresAt)]);
 }
 
 /** @param {string | null} text */

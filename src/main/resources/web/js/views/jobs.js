@@ -49,17 +49,21 @@ export function startTime({ at, localTime, expiresAt }) {
     return `${localTime}, at most ${seconds((Date.parse(expiresAt) - Date.parse(at)) / 1000)} late`;
 }
 
-/** @param {string} alias */
-function aliasLink(alias) {
-    return h("a", { href: clusterHref({ name: alias }) }, h("bdi", null, alias));
+/** @type {(alias: string, id: string) => View} */
+function aliasLink(alias, id) {
+    return h("a", { href: clusterHref({ name: id }) }, h("bdi", null, alias));
 }
 
 /** @type {(state: State, actions: Actions, filter?: Record<string, string>) => View} */
 export function jobTable(state, actions, filter = {}) {
     const route = { ...state.route, query: { ...state.route.query, ...filter } };
     /** @param {Json} job */
-    const clusters = ({ clusters }) =>
-        clusters.length > 3 ? `${clusters.length} clusters` : h("span", { class: "tools" }, clusters.map(aliasLink));
+    const clusters = ({ clusters, clusterIds }) => {
+        const links = clusters.map((/** @type {string} */ alias, /** @type {number} */ i) =>
+            aliasLink(alias, clusterIds[i]),
+        );
+        return links.length > 3 ? `${links.length} clusters` : h("span", { class: "tools" }, links);
+    };
     return pagedTable({ ...state, route }, actions, "jobs", "jobs", [
         ["ID", (job) => job.id],
         ["Job", (job) => h("a", { href: jobHref(job.id) }, jobTitle(job))],
@@ -94,14 +98,15 @@ export function openJobs(cluster, actions) {
 }
 
 /** @type {(state: State, job: Json, work: Json) => View} */
-export function workView(state, job, { cluster, state: workState, message, steps, drill }) {
+export function workView(state, job, { cluster, clusterId, state: workState, message, steps, drill }) {
     const done = steps.filter((/** @type {Json} */ step) => step.state === "done").length;
     const isOpen = job.work.length <= OPEN_CLUSTERS || ["running", "waiting", "stopped"].includes(workState);
     const isRepeated = job.message?.includes(message);
+    const title = h("h2", null, aliasLink(cluster, clusterId));
     return h(
         "section",
         { class: "panel stack job-cluster", key: cluster, "data-state": workState },
-        h("div", { class: "tools spread" }, h("h2", null, aliasLink(cluster)), status(toneOf(workState), workState)),
+        h("div", { class: "tools spread" }, title, status(toneOf(workState), workState)),
         message && !isRepeated ? callout(workState === "stopped" ? "failing" : "warning", sentence(message)) : null,
         drill && drillReport(drill),
         workState !== "skipped" &&

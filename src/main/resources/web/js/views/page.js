@@ -1,6 +1,6 @@
 /** The frame of every page: header, notices, the routed content and the event log. */
 import { h, lazy } from "../dom.js";
-import { sentence } from "../format.js";
+import { ago, sentence } from "../format.js";
 import { isDisconnected, uncertainty } from "../health.js";
 import { discoverPage } from "../pages/discover.js";
 import { auditPage, detectionsPage, recoveriesPage, recoveryPage } from "../pages/history.js";
@@ -82,6 +82,18 @@ function content(state, items, shown, actions) {
     );
 }
 
+/** Called while the page is connected too, so that it knows the other nodes when it needs them. */
+function lastContact({ connection, now, session }, actions) {
+    const raft = session.hasRaft ? actions.load("raft", 60_000).data : undefined;
+    const links = (raft?.members ?? [])
+        .filter(({ id, httpUri }) => id !== raft.self && /^https?:\/\//.test(httpUri ?? ""))
+        .map(({ httpUri }) => [" ", h("a", { class: "button", href: httpUri + location.hash }, httpUri)]);
+    return [
+        h("span", { class: "data-age" }, `Last update: ${ago(now - connection.lastEventAt)}.`),
+        links.length > 0 && [" Other nodes:", links],
+    ];
+}
+
 function skipToMain(event) {
     event.preventDefault();
     document.getElementById("main").focus();
@@ -106,7 +118,8 @@ function notices(state, actions) {
             "span",
             null,
             h("strong", null, `${sentence(state.connection.sentence)}.`),
-            " The data may be out of date, and it is unknown whether a failover is possible.",
+            " The data may be out of date, and it is unknown whether a failover is possible. ",
+            lastContact(state, actions),
         ),
     );
     return h(

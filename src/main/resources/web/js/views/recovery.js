@@ -94,7 +94,9 @@ function title(recovery) {
             ? [serverName(recovery.successor), " replaced ", failed, ", with errors"]
             : ["Failed to recover ", failed];
     }
-    return recovery.successor ? [serverName(recovery.successor), " replaced ", failed] : ["Recovered ", failed];
+    return recovery.successor && recovery.successor !== recovery.failed
+        ? [serverName(recovery.successor), " replaced ", failed]
+        : ["Recovered ", failed];
 }
 
 function about(recovery) {

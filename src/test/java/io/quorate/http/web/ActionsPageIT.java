@@ -84,6 +84,37 @@ class ActionsPageIT {
     }
 
     @Test
+    void keepsTheFocusInThePageWhenADialogsButtonIsGone() {
+        node.beginRecovery("connection refused");
+        node.endRecovery(612, "db2", "db3");
+        user.click(".recovery [data-command=acknowledge]");
+        user.fill("comment", "seen");
+        user.save();
+        user.seesNo(".recovery [data-command=acknowledge]");
+
+        user.eventually(
+                () -> assertThat(browser.evaluate("document.activeElement.id")).isEqualTo("main"));
+    }
+
+    @Test
+    void showsWhenAPromotionRuleExpires() {
+        user.chooseMenuCommand(DB2, "promotion-rule");
+        user.fill("rule", "must_not");
+        user.save();
+        user.click(WebUser.cardSelector(DB2) + " a");
+
+        user.sees(".promotion-rule time");
+    }
+
+    @Test
+    void advisesInTermsOfThePage() {
+        browser.navigateTo(node.address() + "#/job/99");
+
+        user.sees(".callout.failing", "Jobs");
+        assertThat(browser.text(".callout.failing")).doesNotContain("/api/");
+    }
+
+    @Test
     void refusesADowntimeOfAServerThatIsNoLongerMonitored() {
         user.chooseMenuCommand(DB2, "begin-downtime");
         user.fill("reason", "disk");

@@ -241,6 +241,16 @@ class FleetPageIT {
     }
 
     @Test
+    void aPrimaryThatStaysIsNotShownAsItsOwnReplacement() {
+        open("#/cluster/shop");
+        node.beginRecovery("restarted");
+        node.endRecovery(612, "db1", "db3");
+
+        eventually(() -> assertThat(browser.texts(".recovery:not(.recovering) .recovery-title .server-name"))
+                .hasSize(1));
+    }
+
+    @Test
     void aRecoveryLeadsWithItsCostAndFollowsACorrection() {
         open("#/cluster/shop");
         node.beginRecovery("connection refused");
@@ -358,6 +368,7 @@ class FleetPageIT {
         eventually(() -> assertThat(browser.text(".connection")).startsWith("Disconnected"));
         eventually(() -> assertThat(browser.text(".notices")).contains("may be out of date"));
         assertThat(browser.texts(".verdict.ok, .cluster.ok, .readiness")).isEmpty();
+        assertThat(browser.texts(".disconnected .data-age")).hasSize(1);
         assertThat(browser.title()).startsWith("Disconnected");
         publishUnanalyzed(node.readModel, topology("db1:3306", successfulProbe(primary("db1", "shop"))));
         node.startServerAgain();

@@ -136,9 +136,12 @@ class JobsPageIT {
         user.sees(".facts", "<i>patch</i>");
         user.assertAccessible("job-stopped");
         control("cancel-job", "cancelling");
+        String link = "a[href='#/cluster/" + storedJob().clusters().getFirst().clusterId() + "']";
+        user.sees(".job-cluster " + link);
 
         user.click("a[href='#/jobs']");
         user.sees("table[aria-label=jobs]", "Rolling upgrade to 8.4", "1 of 2");
+        user.sees("table[aria-label=jobs] " + link);
         user.assertAccessible("jobs");
     }
 

@@ -351,6 +351,8 @@ class OperatorJourneyIT {
         user.sees("h2", "Dead primary");
         user.assertAccessible("failure-analysis");
         user.click(".page-head [data-command=recover]");
+        user.fill("target", replica2.key().toString());
+        user.submit();
         user.sees(".plan", replica2.key().toString());
         user.assertAccessible("recover");
         user.confirm(replica1.key());

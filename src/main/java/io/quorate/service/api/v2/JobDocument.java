@@ -50,6 +50,9 @@ public record JobDocument(
         @ApiDoc("The clusters' aliases when the job was planned.")
         List<String> clusters,
 
+        @ApiDoc("The IDs of the same clusters, which stay when an alias changes.")
+        List<String> clusterIds,
+
         @ApiDoc("The steps on each cluster. Null in lists and events.")
         Optional<List<JobWork>> work) {
 
@@ -97,6 +100,7 @@ public record JobDocument(
     @ApiDoc("A job's work on one cluster.")
     public record JobWork(
             String cluster,
+            String clusterId,
             @ApiDoc("The primary when the job was planned.") String primary,
 
             @ApiDoc("Waiting work has begun, and continues when the job is resumed.")
@@ -111,6 +115,7 @@ public record JobDocument(
         static JobWork of(Job job, JobCluster work, Map<String, DrillReportDocument> drills) {
             return new JobWork(
                     work.alias(),
+                    work.clusterId(),
                     work.primary().toString(),
                     JobWorkState.of(job, work),
                     text(work.message()),
@@ -186,6 +191,7 @@ public record JobDocument(
                 job.doneStepCount(),
                 job.stepCount(),
                 job.clusters().stream().map(JobCluster::alias).toList(),
+                job.clusters().stream().map(JobCluster::clusterId).toList(),
                 work);
     }
 
