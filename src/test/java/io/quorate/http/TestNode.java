@@ -295,6 +295,8 @@ public final class TestNode implements AutoCloseable {
         /** The dry-run flag of each requested takeover, in order. */
         final List<Boolean> takeoverDryRunFlags = new CopyOnWriteArrayList<>();
 
+        volatile TakeoverCommands takeoverCommands = TakeoverCommands.NONE;
+
         FakeRecovery() {
             this(ReadinessQueries.NONE);
         }
@@ -318,7 +320,7 @@ public final class TestNode implements AutoCloseable {
         public TakeoverCommands takeovers() {
             return command -> {
                 takeoverDryRunFlags.add(command.isDryRun());
-                return TakeoverCommands.NONE.run(command);
+                return takeoverCommands.run(command);
             };
         }
 

@@ -16,6 +16,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.service.port.TakeoverCommands.Ended;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,8 +24,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster {@code shop} has the primary db1 and the replicas db2 and db3. */
 class TimelineOverHttpTest {
@@ -286,6 +290,24 @@ class TimelineOverHttpTest {
         assertThat(recoveries.findValuesAsText("isPlanned")).containsExactly("true", "false");
         assertThat(recoveries.findValuesAsText("needsAcknowledgement")).containsExactly("false", "true");
         assertThat(recoveries.findValuesAsText("writeOutageMillis")).containsExactly("106", "1200");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"POST v2/clusters/shop/takeover {}", "GET graceful-master-takeover-auto/shop"})
+    void aPromotionWithErrorsAndItsRequestAreOneEntry(String request) {
+        replacePrimary("takeover", RecoveryKind.TAKEOVER, "db2", "db1", NOW.minusSeconds(5));
+        RecoveryRecord.Result result = node.log
+                .state()
+                .recoveries()
+                .recovery("takeover")
+                .flatMap(RecoveryRecord::result)
+                .orElseThrow();
+        node.recovery.takeoverCommands = _ -> CompletableFuture.completedFuture(
+                new Ended("takeover", result.withFailure(List.of("commits may be lost"))));
+
+        assertThat(send(request).status()).isGreaterThanOrEqualTo(400);
+
+        assertThat(items("clusters/shop/timeline").findValuesAsText("kind")).containsExactly("takeover");
     }
 
     @Test

@@ -148,14 +148,16 @@ final class TimelineBuilder {
     }
 
     /**
-     * The recovery that a successful request for a takeover, failover or recovery ran. The two are shown as one entry.
-     * A failed request keeps its own entry, because it may have been refused while another user's recovery ran.
+     * The recovery that a request for a takeover, failover or recovery ran. The two are shown as one entry.
+     * A failed request without a promotion keeps its own entry, because it may have been refused while another user's recovery ran.
      */
     private Optional<RecoveryRecord> recoveryStartedBy(
             AuditedRequest request, Optional<InstanceKey> server, Optional<ClusterView> cluster) {
         boolean isManualRecovery = request.is(AuditAction.RECOVER);
         boolean isTakeover = request.is(AuditAction.TAKE_OVER);
-        if (request.isFailure() || !(isManualRecovery || isTakeover || request.is(AuditAction.FORCE_FAILOVER))) {
+        boolean mayBeRefused =
+                request.isFailure() && request.argument("promoted").isEmpty();
+        if (mayBeRefused || !(isManualRecovery || isTakeover || request.is(AuditAction.FORCE_FAILOVER))) {
             return Optional.empty();
         }
         return history.recoveries().stream()

@@ -75,7 +75,10 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
             return ApiResponse.error(command + ": " + Failures.messageOf(failure));
         }
         if (outcome instanceof Ended ended) {
-            ended.result().successor().ifPresent(successor -> request.audit("target", successor));
+            ended.result().successor().ifPresent(successor -> {
+                request.audit("target", successor);
+                request.audit("promoted", successor);
+            });
         }
         return toResponse(Objects.requireNonNull(outcome), command);
     }

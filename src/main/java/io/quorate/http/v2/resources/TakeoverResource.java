@@ -62,7 +62,7 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
                         /* mayChooseTarget= */ true,
                         /* startsOldPrimary= */ !request.leaveStopped().orElse(false),
                         request.planId()))
-                .thenApply(TakeoverResource::reply);
+                .thenApply(outcome -> reply(call, outcome));
     }
 
     private CompletionStage<Reply> failOver(Call call) {
@@ -71,10 +71,10 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
 
         return fleet.resolveOptionalKey("target", request.target())
                 .thenCompose(target -> recoveries.forceFailover(call, cluster, target, request.planId()))
-                .thenApply(TakeoverResource::reply);
+                .thenApply(outcome -> reply(call, outcome));
     }
 
-    static Reply reply(TakeoverOutcome outcome) {
+    private static Reply reply(Call call, TakeoverOutcome outcome) {
         if (outcome instanceof Refused refused) {
             throw toRejection(refused);
         }
@@ -85,6 +85,7 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
             throw new Rejected(NOT_RECOVERED, "interrupted: " + interrupted.reason());
         }
         Ended ended = (Ended) outcome;
+        ended.result().successor().ifPresent(successor -> call.audit("promoted", successor));
         if (!ended.result().isSuccessful()) {
             String promotionPrefix = ended.result()
                     .successor()
