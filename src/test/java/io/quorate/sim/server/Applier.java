@@ -79,6 +79,17 @@ final class Applier {
         error = ReplicationError.NONE;
     }
 
+    /** A real server changes its delay only while the thread is stopped, which ends the wait for the old delay. */
+    void setDelay(Duration newDelay) {
+        boolean isWaiting = isApplying && !isCommitting && delay.isPositive();
+        delay = newDelay;
+        if (isWaiting) {
+            isApplying = false;
+            generation++;
+            wake();
+        }
+    }
+
     private void halt() {
         isRunning = false;
         isApplying = false;

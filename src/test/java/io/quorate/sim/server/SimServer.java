@@ -310,7 +310,7 @@ public final class SimServer {
 
     /** {@code SOURCE_DELAY}. */
     public void setSqlDelay(Duration delay) {
-        network.eventQueue.applyChange(() -> channel.applier.delay = delay);
+        network.eventQueue.applyChange(() -> channel.applier.setDelay(delay));
     }
 
     /** Later probes read a lower uptime, as they can on a real server because the value is rounded twice. */
