@@ -56,7 +56,7 @@ final class ReplicaReconnect {
          * it runs its hooks or waits for its primary to answer, and must not keep a hung primary from being confirmed as failed.
          */
         DEFERRED,
-        /** Never: the source has been replaced, and a reconnected replica would send it semi-sync acknowledgements. */
+        /** The source is fenced, and a reconnected replica would send it semi-sync acknowledgements. */
         DENIED;
 
         static Permission of(RecoveryHistory history, InstanceKey source) {
@@ -182,8 +182,7 @@ final class ReplicaReconnect {
                 return ForcedReconnect.Result.INCONCLUSIVE;
             }
         }
-        if (isUnfinished && channelBefore.isPresent() && isRepointPending()) {
-            // Keep the tag. ConvergenceAction reads it to learn that Quorate, not an operator, stopped the replica.
+        if (isUnfinished && channelBefore.filter(this::waitsBelowFencedSource).isPresent()) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         boolean isFinishedByOther = isUnfinished
@@ -322,13 +321,11 @@ final class ReplicaReconnect {
         return !excess.isNegative() && excess.compareTo(MAX_STOP_OVERHEAD) < 0;
     }
 
-    private boolean isRepointPending() {
+    /** The tag then stays, to show that Quorate has stopped the replica: until that is repointed, or its source has rejoined. */
+    private boolean waitsBelowFencedSource(ReplicationChannel current) {
+        Optional<ServerStatus> status = log.state().serverStatuses().of(key).filter(ServerStatus::isUnresolved);
         return permission.get() == Permission.DENIED
-                && log.state()
-                        .serverStatuses()
-                        .of(key)
-                        .filter(ServerStatus::isRepointPending)
-                        .isPresent();
+                && status.map(ServerStatus::isRepointPending).orElse(current.ioThread() == ThreadState.STOPPED);
     }
 
     /**

@@ -128,14 +128,17 @@ class ReplicaReconnectTest {
     }
 
     @Test
-    void doesNotStartTheIoThreadIfARecoveryReplacesTheSource() {
+    void doesNotStartTheIoThreadWhileTheSourceIsFenced() {
         replica.beforeCall("stop", () -> permission = Permission.DEFERRED);
         reconnect.run();
         assertThat(reconnect.isUnfinished()).isTrue();
 
         permission = Permission.DENIED;
         reconnect.run();
-        assertThat(reconnect.isUnfinished()).isFalse();
         assertThat(replica.calls()).doesNotContain("start IO");
+
+        permission = Permission.GRANTED;
+        assertThat(reconnect.run()).as("the source has rejoined").isEqualTo(ForcedReconnect.Result.CONNECTED);
+        assertThat(reconnect.isUnfinished()).isFalse();
     }
 }
