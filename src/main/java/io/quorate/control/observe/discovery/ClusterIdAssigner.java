@@ -205,7 +205,8 @@ public final class ClusterIdAssigner {
                 InstanceKey.parse(cluster.name())
                         .flatMap(statuses::of)
                         .filter(status -> status.state() == ServerStatus.State.RELEASED
-                                && !status.primary().equals(status.key()))
+                                || (status.isLeftBehind() && status.failed().equals(status.key())))
+                        .filter(status -> !status.primary().equals(status.key()))
                         .isPresent(),
                 multiSourceReplicas);
     }
