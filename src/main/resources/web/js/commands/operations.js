@@ -84,10 +84,6 @@ export function topologyCommands(cluster, server) {
         const rewind = { ...undo, id: "rejoin-rewind", fields: plain.fields };
         commands.push(operation(server, "rejoin", "Rejoin by rewind", rewind, { rewind: "true" }));
         commands.push(rebuild(cluster, server));
-        if (!server.hasErrantGtids) {
-            // A server without a source has nothing to be compared with, but may have transactions of its own.
-            commands.push(exportTransactions(server.key));
-        }
     } else if (server.key === cluster.primary) {
         commands.push(takeover(cluster), forceFailover(cluster));
     } else {
