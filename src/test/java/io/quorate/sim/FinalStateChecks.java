@@ -335,6 +335,7 @@ final class FinalStateChecks {
             if (isInStepWith(server, primary)
                     && !tagsOf(server).containsKey("incomplete-data")
                     && !wasAwayWhileItsSourceLostData(server)
+                    && !hasFollowedALossWithoutAnError(server)
                     && !isLeftBlockedBySemiSync(server, primary)) {
                 Set<Long> actual = difference(server.rows().values(), ignored);
                 // A commit that still waits for semi-sync is not in the primary's table yet.
@@ -359,6 +360,16 @@ final class FinalStateChecks {
                 .filter(loss -> loss.hasLostData)
                 .anyMatch(loss -> faults.outages(server).stream()
                         .anyMatch(away -> away.startNanos <= loss.endNanos && away.endNanos > loss.endNanos));
+    }
+
+    /** Its first attempt to reconnect has found the lost GTIDs reused already, so no probe could see it disconnected. */
+    private boolean hasFollowedALossWithoutAnError(SimServer server) {
+        return server.source().flatMap(simulation.network()::find).stream()
+                .flatMap(source -> simulation.faults().outages(source).stream())
+                .anyMatch(loss -> loss.hasLostData
+                        && loss.restartsWritable
+                        && loss.endNanos == loss.startNanos
+                        && !server.hasHadIoErrorSince(loss.startNanos));
     }
 
     /** The server's option file blocks its applier, and Quorate corrects that only where it may also fail over. */

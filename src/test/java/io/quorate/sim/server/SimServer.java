@@ -650,6 +650,11 @@ public final class SimServer {
         return channel.applier.hasEverFailed && !channel.applier.isRunning();
     }
 
+    public boolean hasHadIoErrorSince(long nanos) {
+        network.eventQueue.advance();
+        return channel.receiver.errorAt >= nanos;
+    }
+
     /** Whether the source has ended the replication with error 1236, because it lacks the replica's position. */
     public boolean isRejectedBySource() {
         network.eventQueue.advance();

@@ -233,22 +233,21 @@ final class CopyTracker {
                 : Outcome.refused("its tag " + PendingCopy.TAG + " can no longer be written");
     }
 
-    /** Does not block. */
+    /** Waits for the commit: the next leader could not repeat the step once the server replicates. */
     void onStep(StepReport step) {
         if ((step.step() instanceof CloneStep.ReplaceData || step.step() instanceof RewindStep)
                 && step.outcome().isSuccessful()) {
-            current.ifPresent(copy -> update(copy.with(Phase.ATTACHING, 100)));
+            current.flatMap(copy -> update(copy.with(Phase.ATTACHING, 100))).ifPresent(this::await);
         }
     }
 
     /** Does not wait for the commit. */
-    private synchronized void update(PendingCopy copy) {
-        if (!isStopped && !current.equals(Optional.of(copy))) {
-            current = Optional.of(copy);
-            if (mayWrite(copy)) {
-                put(copy);
-            }
+    private synchronized Optional<CompletionStage<Outcome>> update(PendingCopy copy) {
+        if (isStopped || current.equals(Optional.of(copy))) {
+            return Optional.empty();
         }
+        current = Optional.of(copy);
+        return current.filter(this::mayWrite).map(this::put);
     }
 
     /** An operator may have removed the tag to give the copy up. */
