@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param refusedSince the start of the current series of failures, if a closed or refused connection began it. Empty after a
  *     timeout, because the server may have kept running for any time
  * @param sourceLostAt the start of the first probe that found the I/O thread disconnected; empty unless the thread was connected
- *     at the probe before
+ *     at the probe before, and after an attempt to connect has timed out
  * @param previousPosition what the server had written at the successful probe before the last one
  */
 public record Continuity(
@@ -56,7 +56,9 @@ public record Continuity(
     }
 
     private static Optional<Instant> sourceLostAt(Observation before, Instance server, Instant startedAt) {
-        if (server.channel().filter(Continuity::isDisconnected).isEmpty()) {
+        if (server.channel()
+                .filter(now -> isDisconnected(now) && !now.ioError().isConnectTimeout())
+                .isEmpty()) {
             return Optional.empty();
         }
         return before.channel()

@@ -542,7 +542,7 @@ class ClusterConvergenceTest {
             longs = {
                 108659, 109951, 108489, 110314, 1302423, 1663752, 1665255, 1844130, 1909767, 1968204, 1991726, 2000474,
                 2016975, 2020682, 2036998, 2043904, 2044401, 2065484, 2079197, 2099735, 9866909, 9869417, 9875796,
-                        9876444
+                9876444, 9882519
             })
     void theClusterEndsWhole(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 0).failure()).isEmpty();
