@@ -1,7 +1,5 @@
 package io.quorate.model.jobs;
 
-import java.util.Locale;
-
 /** The state of one step, or of a job's work on one cluster. The names are stored in the replicated log. */
 public enum WorkState {
     PENDING,
@@ -11,9 +9,5 @@ public enum WorkState {
     STOPPED,
     CANCELLED,
     /** The cluster had obstacles when the job was planned, and the operator chose to leave it out. */
-    SKIPPED;
-
-    public String apiName() {
-        return name().toLowerCase(Locale.ROOT);
-    }
+    SKIPPED
 }

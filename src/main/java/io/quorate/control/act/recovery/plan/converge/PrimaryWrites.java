@@ -14,6 +14,7 @@ import io.quorate.control.act.recovery.plan.converge.NextAction.Resume;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Run;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
@@ -22,6 +23,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
+import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -202,12 +204,27 @@ public final class PrimaryWrites {
         }
         // Its replicas may hold commits that it has lost in a restart.
         boolean hasReplicatedWrites = planContext.replicasOf(other.key()).stream()
+                .filter(replica -> !wasLeftBehindEarlier(replica))
                 .flatMap(replica -> replica.instance().flatMap(LostTransactions::receivedGtids).stream())
                 .map(received -> UnreplicatedTransactions.writtenBy(received, other.serverUuid(), other.serverId()))
                 .anyMatch(written -> !written.isEmpty() && !hasAll(oldPrimary, Optional.of(written)));
         return hasReplicatedWrites
                 ? refused("a replica has transactions of " + other.key() + " that " + primary + " lacks")
                 : Checked.of(oldPrimary);
+    }
+
+    /** Such a replica has been stopped since an earlier failover, so its transactions are older than this promotion. */
+    private boolean wasLeftBehindEarlier(Member replica) {
+        Instant since = intent.attempts().stream()
+                .map(RecoveryRecord::startedAt)
+                .findFirst()
+                .orElse(Instant.MIN);
+        Optional<Downtime> lost =
+                replica.annotations().ownDowntimeAt(planContext.now()).filter(Downtime::isLostInRecovery);
+        return lost.filter(downtime -> downtime.begins().isBefore(since)).isPresent()
+                && replica.channel()
+                        .filter(channel -> channel.ioThread() == ThreadState.STOPPED)
+                        .isPresent();
     }
 
     /** A candidate that has all the old primary's acknowledged commits is promoted instead, as its failover had decided. */
