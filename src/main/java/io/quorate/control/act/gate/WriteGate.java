@@ -294,7 +294,6 @@ public final class WriteGate {
 
     /** Reads no more than it needs; see {@link Readings#ofIdentities}. */
     private Decision checkServer(ServerGateway server, WriteRequirements required, Tasks tasks) throws ServerException {
-
         Optional<Instance> probed =
                 readings.flatMap(seen -> seen.topology().member(server.key())).flatMap(Member::instance);
         if (probed.isPresent() && !ServerIdentity.of(probed.get()).id().equals(server.readServerId())) {

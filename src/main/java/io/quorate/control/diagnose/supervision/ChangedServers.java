@@ -121,7 +121,6 @@ final class ChangedServers {
     /** A failover is refused if the primary's last probe shows more semi-sync clients than its record lists. */
     private static void addPrimariesWithFewerAcknowledgers(
             Set<InstanceKey> keys, ReplicatedState before, ReplicatedState after) {
-
         for (InstanceKey key : after.metadata().changedSince(before.metadata())) {
             int count = acknowledgerCount(after, key);
             if (count > 0 && count < acknowledgerCount(before, key)) {

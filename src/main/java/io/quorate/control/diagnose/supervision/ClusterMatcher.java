@@ -80,7 +80,6 @@ public final class ClusterMatcher {
             Set<InstanceKey> reachable,
             boolean wasReplaced,
             Set<InstanceKey> multiSourceReplicas) {
-
         private boolean isWritableWithReplica() {
             return primaryState == PrimaryState.WRITABLE && reachable.size() > 1;
         }
@@ -88,7 +87,6 @@ public final class ClusterMatcher {
 
     /** A value, and the time since which it has been unchanged. */
     private record TimedValue<T>(T value, Instant since) {
-
         static <T> TimedValue<T> of(@Nullable TimedValue<T> before, T value, Instant now) {
             return before != null && before.value().equals(value) ? before : new TimedValue<>(value, now);
         }
@@ -103,7 +101,6 @@ public final class ClusterMatcher {
      * number of servers that the two have in common.
      */
     private record Match(String name, Entry entry, ObservedTopology topology, long sharedServerCount) {
-
         boolean hasSameName() {
             return name.equals(topology.name());
         }

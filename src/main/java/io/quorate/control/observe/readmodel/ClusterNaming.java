@@ -45,7 +45,6 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
      *     server that answered the alias query is reachable; (5) that server is writable; (6) it has more replicas
      */
     record Claim(String clusterName, String alias, int rank) {
-
         static final Comparator<Claim> ORDER =
                 Comparator.comparingInt(Claim::rank).thenComparing(Claim::clusterName, Comparator.reverseOrder());
     }

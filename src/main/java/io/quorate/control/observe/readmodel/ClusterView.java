@@ -50,7 +50,6 @@ public final class ClusterView {
             Optional<AliasConflict> conflict,
             SortedMap<String, String> settings,
             Optional<ServerStatus> rootStatus) {
-
         static ClusterIdentity ofAlias(String alias) {
             return new ClusterIdentity(
                     Optional.empty(), alias, Optional.empty(), Collections.emptySortedMap(), Optional.empty());

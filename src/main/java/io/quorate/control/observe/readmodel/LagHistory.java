@@ -28,7 +28,6 @@ public final class LagHistory {
 
     /** @param channel empty unless the server replicates from several clusters, each with its own lag */
     private record SeriesKey(InstanceKey server, String channel) {
-
         static SeriesKey of(Member member) {
             Optional<String> channel = member.observation()
                     .multiSource()

@@ -12,7 +12,6 @@ public interface ClusterProxies {
      * @param problems one sentence for each proxy that may still send connections to the server
      */
     record DrainResult(int closedConnections, List<String> problems) {
-
         public DrainResult {
             problems = List.copyOf(problems);
         }

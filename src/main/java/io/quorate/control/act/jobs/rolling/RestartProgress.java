@@ -28,7 +28,6 @@ record RestartProgress(StepProgress stored) {
      * @param mayHookBeRunning whether a hook was started, and no leader has seen its end
      */
     record Request(long startTimeBefore, String id, Instant at, boolean mayHookBeRunning) {
-
         Map<String, String> toResults() {
             return Map.of(
                     START_TIME_BEFORE,

@@ -44,7 +44,6 @@ final class ServerStepsRun {
             Eraser eraser,
             WriteGate gate,
             Plan plan) {
-
         ServerConnections connections() {
             return writers.readers();
         }

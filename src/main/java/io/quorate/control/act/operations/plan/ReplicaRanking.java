@@ -26,7 +26,6 @@ public interface ReplicaRanking {
      * @param bestWithoutCatchUp like {@code best}, but chosen only from the most up-to-date eligible replicas
      */
     record Result(List<InstanceKey> order, Optional<Instance> best, Optional<Instance> bestWithoutCatchUp) {
-
         public static final Result EMPTY = new Result(List.of(), Optional.empty(), Optional.empty());
 
         public Result {

@@ -27,7 +27,6 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
      * @param digest a hash of the content, which detects a different request under the same ID
      */
     public record Request(String id, String description, String digest) {
-
         /** @param text the whole content of the request, without the user */
         public static Request of(String id, String description, String text) {
             try {

@@ -46,7 +46,6 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
 
     /** Ends the downtime that the recovery set, then changes the status. */
     public CompletionStage<Outcome> returnToService(ServerStatus status, ServerStatus.Event event, String message) {
-
         // End the downtime first. If the leader dies between the two commits, the status is still unresolved, so the
         // next leader repeats both commits.
         CompletionStage<Outcome> downtimeEnded = endDowntimeChange(status.key())

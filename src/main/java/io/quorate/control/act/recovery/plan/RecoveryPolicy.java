@@ -203,7 +203,6 @@ public record RecoveryPolicy(
             Duration recoveryBlockPeriod,
             Duration detectionBlockPeriod,
             boolean isObserveOnly) {
-
         public static final Scope DEFAULT =
                 new Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ofHours(1), Duration.ofHours(1), false);
     }
@@ -231,7 +230,6 @@ public record RecoveryPolicy(
             KnownLossPolicy knownLoss,
             LastResort lastResort,
             Map<String, String> overrides) {
-
         public static final Constraints NONE = new Constraints(
                 false,
                 false,
@@ -367,7 +365,6 @@ public record RecoveryPolicy(
             boolean movesScheduledEvents,
             boolean disconnectsBlockers,
             boolean relaxesSyncing) {
-
         public static final Promotion DEFAULT = new Promotion(true, false);
 
         public Promotion(boolean appliesMySqlPromotion, boolean detachesIfNotApplied) {
@@ -400,7 +397,6 @@ public record RecoveryPolicy(
             Duration repointTimeout,
             Optional<Duration> postponeLagThreshold,
             RejoinMode rejoinMode) {
-
         /** Creates settings without automatic rejoin. */
         public LostServers(
                 boolean detachesLostReplicas,
@@ -465,7 +461,6 @@ public record RecoveryPolicy(
             boolean reconnectsStuckReplicas,
             boolean recoversWritableReplicas,
             OperationPolicy operationPolicy) {
-
         /** Creates settings under which stuck and writable replicas are reported but not recovered. */
         public OtherFailures(
                 boolean mustPromoteOtherCoPrimary, boolean makesPrimaryWritable, OperationPolicy operationPolicy) {

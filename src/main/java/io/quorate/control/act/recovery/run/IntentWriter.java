@@ -152,7 +152,6 @@ public final class IntentWriter {
 
     /** Records a replica of a failed server. An I/O thread that an error or a forced reconnect has stopped is to run again. */
     public void addAsFound(Instance replica, ReplicationChannel channel) {
-
         boolean isInterrupted =
                 (channel.ioError().isPresent() && channel.sqlThread().isRunning())
                         || context.records().of(replica.key()).has(ReconnectIntent.class);

@@ -38,7 +38,6 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
             Map<InstanceKey, String> waiting,
             Map<InstanceKey, String> givenUp,
             Verdict mayContinue) {
-
         public static final Result NONE =
                 new Result(new PlanReport(List.of(), Map.of()), Map.of(), Map.of(), Verdict.allowed());
 

@@ -53,7 +53,6 @@ public final class ReplicaMoves {
      * @param deferred the other replicas, each with the reason
      */
     public record MoveOutcome(PlanReport report, Map<InstanceKey, String> deferred) {
-
         private static final MoveOutcome EMPTY = new MoveOutcome(new PlanReport(List.of(), Map.of()), Map.of());
 
         private static MoveOutcome deferring(InstanceKey key, String reason) {

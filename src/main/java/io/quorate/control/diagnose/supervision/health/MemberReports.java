@@ -15,7 +15,6 @@ public interface MemberReports {
      * @param problems the node's problems; an empty {@code Optional} if the node does not answer or sends no report
      */
     record Report(boolean isReachable, Optional<List<HealthProblem>> problems) {
-
         static final Report NONE = new Report(false, Optional.empty());
     }
 

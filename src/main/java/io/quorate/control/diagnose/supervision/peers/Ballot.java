@@ -26,7 +26,6 @@ final class Ballot {
 
     /** A voter's reply. */
     record Answer(Vote.State state, String detail) {
-
         static final Answer NO_REPLY = new Answer(Vote.State.UNKNOWN, "the node did not answer in time");
 
         /**

@@ -50,7 +50,6 @@ final class ResultFeed {
             Optional<ProbeFailure> failure,
             Duration beganAgo,
             Duration endedAgo) {
-
         /**
          * Converts the result to an observation on this node's clock. The batch was made at some time between
          * {@code requestedAt} and {@code receivedAt}, so the start is dated as early and the end as late as possible.

@@ -169,7 +169,6 @@ final class ManagedProxy {
             List<ManagedProxy> proxies,
             List<CompletableFuture<Result>> results,
             Deadline deadline) {
-
         /** Returns one sentence for each proxy whose work failed or has not ended in time. */
         List<String> awaitFailures() {
             List<String> failures = new ArrayList<>();

@@ -33,7 +33,6 @@ import java.util.stream.Stream;
 final class HaProxy implements Proxy {
 
     record Sections(String writerFrontend, String writerBackend, Optional<String> readerBackend) {
-
         List<String> names() {
             return Stream.concat(Stream.of(writerFrontend, writerBackend), readerBackend.stream())
                     .distinct()

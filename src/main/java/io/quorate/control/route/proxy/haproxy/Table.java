@@ -7,7 +7,6 @@ import java.util.List;
 final class Table {
 
     record Row(List<String> columns, List<String> cells) {
-
         String text(String column) throws ProxyException {
             int index = columns.indexOf(column);
             if (index < 0 || index >= cells.size()) {

@@ -49,7 +49,6 @@ public record DrillResult(Verdict verdict, String reason, String route, Optional
      * @param lostRows the acknowledged writes that the primary lacks afterwards; empty if it could not be read
      */
     public record Figures(long longestPauseMilliseconds, long writes, long errors, Optional<Long> lostRows) {
-
         Figures plus(Figures other) {
             return new Figures(
                     Math.max(longestPauseMilliseconds, other.longestPauseMilliseconds),

@@ -88,7 +88,6 @@ public record InjectErrant(InstanceKey key, int limit) implements SingleServerOp
     }
 
     private record Injection(ErrantTransactions errantTransactions, Instance primary) {
-
         Optional<Refusal> checkPrimary() {
             if (primary.isReadOnly()) {
                 return Optional.of(Refusal.of(

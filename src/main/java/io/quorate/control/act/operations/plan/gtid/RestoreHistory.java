@@ -44,7 +44,6 @@ public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Sin
     }
 
     private Optional<Refusal> checkNothingExecuted(Instance instance) {
-
         if (!instance.gtid().supportsOracleGtid()) {
             return Optional.of(Refusal.of(RefusalCode.NO_GTID, key + " does not use MySQL GTIDs"));
         }

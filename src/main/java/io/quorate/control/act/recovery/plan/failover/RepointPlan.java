@@ -28,7 +28,6 @@ final class RepointPlan {
      *     holds nothing that such a replica lacks
      */
     record NewPrimary(Instance instance, Optional<ReplicationProgress> progress, boolean canStartAtBinlogEnd) {
-
         InstanceKey key() {
             return instance.key();
         }

@@ -63,7 +63,6 @@ public final class RecoveryGate {
             List<RecoveryRecord> recoveries,
             Map<InstanceKey, ServerStatus> serverStatuses,
             Function<InstanceKey, Optional<ClusterIntent>> intentOf) {
-
         /** Without the intents, which matter only to the recovery of a read-only primary. */
         public GateState(
                 boolean areRecoveriesDisabled,

@@ -91,7 +91,6 @@ public final class ReadinessEvaluator {
             Instant now,
             NodesReport nodes,
             Optional<RequiredGtids> required) {
-
         public ClusterSnapshot {
             diagnoses = List.copyOf(diagnoses);
         }

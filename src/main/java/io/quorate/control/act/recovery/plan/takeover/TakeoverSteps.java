@@ -161,7 +161,6 @@ public final class TakeoverSteps {
      * replication is reset, which deletes it.
      */
     Plan copyReplicationAccount() {
-
         InstanceKey key = primary.key();
         return Plan.of(
                 "Prepare " + key + " to replicate",
