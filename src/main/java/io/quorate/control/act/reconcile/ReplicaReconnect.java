@@ -13,6 +13,7 @@ import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.RecordChange.PutEntry;
 import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
@@ -321,11 +322,20 @@ final class ReplicaReconnect {
         return !excess.isNegative() && excess.compareTo(MAX_STOP_OVERHEAD) < 0;
     }
 
-    /** The tag then stays, to show that Quorate has stopped the replica: until that is repointed, or its source has rejoined. */
+    /**
+     * The tag then stays, to show that Quorate has stopped the replica: until that is repointed, or its source has rejoined. The
+     * failover itself answers for the other replicas of its failed primary.
+     */
     private boolean waitsBelowFencedSource(ReplicationChannel current) {
-        Optional<ServerStatus> status = log.state().serverStatuses().of(key).filter(ServerStatus::isUnresolved);
+        ServerStatuses statuses = log.state().serverStatuses();
+        boolean isBelowFailedPrimary = statuses.of(source())
+                .filter(status -> status.failed().equals(source()))
+                .isPresent();
         return permission.get() == Permission.DENIED
-                && status.map(ServerStatus::isRepointPending).orElse(current.ioThread() == ThreadState.STOPPED);
+                && statuses.of(key)
+                        .filter(ServerStatus::isUnresolved)
+                        .map(ServerStatus::isRepointPending)
+                        .orElse(!isBelowFailedPrimary && current.ioThread() == ThreadState.STOPPED);
     }
 
     /**
