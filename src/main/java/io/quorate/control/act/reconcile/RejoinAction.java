@@ -295,7 +295,7 @@ final class RejoinAction {
                         .anyMatch(step -> step.outcome().isEffectUnknown()
                                 || step.step().changesServer()
                                 || step.step() instanceof Step.ReadPositions
-                                || (step.step() instanceof Step.AwaitReplicating && !isPrimaryReachable()));
+                                || !isPrimaryReachable());
         return !isCopying
                 && hasFailedStatement
                 && attempts.failuresByRecoveryUid.merge(status.recoveryUid(), 1, Integer::sum) < MAX_ATTEMPTS;
