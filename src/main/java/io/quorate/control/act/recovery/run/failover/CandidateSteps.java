@@ -72,7 +72,8 @@ final class CandidateSteps {
                 .filter(planned -> !planned.contains(executed))
                 .isPresent()) {
             Map<InstanceKey, String> losses = new LinkedHashMap<>(candidate.plan.lossByReplica());
-            losses.replaceAll((key, _) -> candidate.key() + " lacks transactions that " + key + " received");
+            losses.replaceAll((key, _) ->
+                    "some transactions that " + key + " received cannot be copied from it and will stay only there");
             candidate.plan = candidate.plan.withLossByReplica(losses);
         }
         return true;
