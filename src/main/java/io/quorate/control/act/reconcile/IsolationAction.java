@@ -108,13 +108,14 @@ final class IsolationAction {
     }
 
     private Decision probeAndDecide(ServerGateway gateway, List<Instance> otherServers) throws ServerException {
-        Decision decision = gateway.wasReadOnlySetByAnotherAccount()
-                ? Decision.OBSOLETE
-                : IsolationRules.decision(repair, gateway.probe(), otherServers);
+        boolean isSetByOther = gateway.wasReadOnlySetByAnotherAccount();
+        Decision decision =
+                isSetByOther ? Decision.OBSOLETE : IsolationRules.decision(repair, gateway.probe(), otherServers);
         if (decision == Decision.OBSOLETE) {
             LOG.warn(
-                    "{} or its cluster changed after the isolation, so read_only is left unchanged; run set-writeable if the server is still the primary",
-                    key);
+                    "{} {} after the isolation, so read_only is left unchanged; run set-writeable if the server is still the primary",
+                    key,
+                    isSetByOther ? "was set read-only by another account" : "or its cluster changed");
         }
         return decision;
     }

@@ -82,8 +82,8 @@ public record StallPolicy(Kind kind, Duration delay) {
      * Empty if the primary has not timed out, or can no longer acknowledge commits.
      *
      * @param topology as diagnosed, before the recovery changed any server
-     * @param stoppedReplicas replicas whose I/O thread is verified to be stopped; a thread that is still connecting
-     *     does not count
+     * @param stoppedReplicas replicas whose I/O thread is verified to be stopped, and not still connecting; and the
+     *     replicas of replicas that have answered since
      */
     public static Optional<Instant> earliestPromotionTime(
             Topology topology, InstanceKey primary, Set<InstanceKey> stoppedReplicas, AnalysisSettings settings) {
@@ -144,13 +144,13 @@ public record StallPolicy(Kind kind, Duration delay) {
     }
 
     /**
-     * The successor is chosen only after the replicas have been stopped, so any of them may be promoted. A replica that cannot
-     * be stopped does not follow it, even if no probe of that replica has failed yet.
+     * The successor is chosen only after the replicas have been stopped, so any of them may be promoted. A server that the
+     * failover has not reached does not follow it, even if no probe of that server has failed yet.
      */
     private static boolean canEverySuccessorCommit(
             Topology topology, InstanceKey key, DurabilityPolicy policy, Predicate<Member> canBeStopped) {
         Member primary = topology.member(key).orElseThrow();
-        Set<InstanceKey> absentReplicas = topology.replicasOf(key).stream()
+        Set<InstanceKey> absentReplicas = topology.serversBelow(key).stream()
                 .filter(canBeStopped.negate().or(StallPolicy::isStoppedByOperator))
                 .map(Member::key)
                 .collect(Collectors.toSet());

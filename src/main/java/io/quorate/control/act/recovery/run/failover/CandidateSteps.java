@@ -53,11 +53,11 @@ final class CandidateSteps {
         if (!candidate.plan.leavesTransactionsBehind() || candidate.executedGtids.isEmpty()) {
             return true;
         }
-        GtidSet executed =
-                readStatus(candidate).flatMap(ReplicationStatus::executed).orElse(null);
-        if (executed == null) {
+        ReplicationStatus status = readStatus(candidate).orElse(null);
+        if (status == null) {
             return false;
         }
+        GtidSet executed = status.executed().orElse(candidate.executedGtids.get());
         candidate.executedGtids = Optional.of(executed);
         Measurement measurement = state.measurement;
         List<InstanceKey> ahead = candidate.plan.replicasAhead();

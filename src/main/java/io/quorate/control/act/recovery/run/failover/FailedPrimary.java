@@ -27,6 +27,7 @@ import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -249,18 +250,34 @@ final class FailedPrimary {
         Set<InstanceKey> stoppedReplicas =
                 new HashSet<>(positionsAfterIoStop.positions().keySet());
         stoppedReplicas.removeAll(positionsAfterIoStop.connectingReplicas());
-        Instant now = tasks.instant();
-        Optional<Instant> earliestPromotion = StallPolicy.earliestPromotionTime(
-                        topology, key, stoppedReplicas, currentPolicy().analysis())
-                .filter(now::isBefore);
-        if (earliestPromotion.isEmpty()) {
+        if (remainingStallWait(stoppedReplicas).isPositive()) {
+            // A successor may need its own replicas to acknowledge its commits.
+            List<InstanceKey> indirect = stoppedReplicas.stream()
+                    .sorted()
+                    .flatMap(replica -> topology.replicasOf(replica).stream())
+                    .filter(replica ->
+                            replica.isLastCheckValid() && !replica.key().equals(key))
+                    .map(Member::key)
+                    .toList();
+            stoppedReplicas.addAll(
+                    context.probes().probeAll(indirect, STATUS_TIMEOUT).keySet());
+        }
+        Duration remaining = remainingStallWait(stoppedReplicas);
+        if (!remaining.isPositive()) {
             return false;
         }
-        long millis = Duration.between(now, earliestPromotion.get()).toMillis();
+        long millis = remaining.toMillis();
         context.record(key + " may only be stalled and could still acknowledge commits; waiting " + millis
                 + " ms (PrimaryStallSeconds)");
         tasks.sleep(Duration.ofMillis(millis + 1));
         return true;
+    }
+
+    private Duration remainingStallWait(Set<InstanceKey> reached) {
+        return StallPolicy.earliestPromotionTime(
+                        topology, key, reached, currentPolicy().analysis())
+                .map(earliest -> Duration.between(tasks.instant(), earliest))
+                .orElse(Duration.ZERO);
     }
 
     /** Waits until a node in the primary's data center, which may be isolated, has had time to fence the primary. */
