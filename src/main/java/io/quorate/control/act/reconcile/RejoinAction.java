@@ -18,6 +18,7 @@ import io.quorate.control.act.operations.plan.server.StopReplicaNicely;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.operations.run.StatusWriter;
+import io.quorate.control.act.reconcile.plan.ReplicaRepair;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -48,15 +49,6 @@ final class RejoinAction {
 
     private static final Logger LOG = LoggerFactory.getLogger(RejoinAction.class);
     private static final String LOCK_OWNER = "automatic rejoin";
-
-    /** A rejoin that is refused with one of these codes is retried. */
-    private static final Set<RefusalCode> TEMPORARY_REFUSALS = EnumSet.of(
-            RefusalCode.UNREACHABLE,
-            RefusalCode.UNKNOWN_SERVER,
-            RefusalCode.LOCKED,
-            RefusalCode.RECOVERY_RUNNING,
-            RefusalCode.TOPOLOGY_CHANGED,
-            RefusalCode.NOT_LEADER);
 
     private static final Set<RefusalCode> REFUSALS_FIXED_BY_CLONE =
             EnumSet.of(RefusalCode.ERRANT_TRANSACTIONS, RefusalCode.PURGED);
@@ -316,7 +308,7 @@ final class RejoinAction {
         // A primary that was stalled still lists its former replicas for a while.
         boolean mayListFormerReplicas = now().isBefore(status.since().plus(RECONNECT_PERIOD))
                 && refusal.causes().stream().anyMatch(detail -> detail.cause() == Cause.HAS_REPLICAS);
-        return TEMPORARY_REFUSALS.contains(code)
+        return ReplicaRepair.isTemporary(refusal)
                 || mayListFormerReplicas
                 || (code == RefusalCode.WRONG_STATE && hasReconnectedToFailedPrimary())
                 || (code == RefusalCode.NO_SUITABLE_SERVER && (isStarting || mayBeReconnecting));

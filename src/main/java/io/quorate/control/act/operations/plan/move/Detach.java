@@ -1,7 +1,6 @@
 package io.quorate.control.act.operations.plan.move;
 
 import io.quorate.control.act.operations.plan.Cause;
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
@@ -21,7 +20,7 @@ import java.util.Optional;
  * Prefixes the host of a replica's source with {@code //}, so that the replica cannot connect until it is reattached.
  * With GTID positioning, the replica then fetches its unapplied transactions again.
  */
-public record Detach(InstanceKey replica) implements Operation {
+public record Detach(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -31,11 +30,6 @@ public record Detach(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "detach " + replica + " from its source";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.quorate.control.act.operations.plan.move;
 
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Checked;
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -30,7 +29,7 @@ import java.util.Optional;
  * read-only. It need not stop replicating while its binlog coordinates are read, because every event that it logs
  * afterwards comes from the primary, which already has that event.
  */
-public record MakeCoPrimary(InstanceKey replica) implements Operation {
+public record MakeCoPrimary(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -40,11 +39,6 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "make " + replica + " a co-primary of its source";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.quorate.control.act.operations.plan.move;
 
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -21,7 +20,7 @@ import java.util.Optional;
  * Replaces an intermediate source with one of its replicas. The replica moves below its grandparent and its siblings
  * move below the replica, by GTID or Pseudo-GTID. The old source is not modified and may be dead.
  */
-public record MakeLocalSource(InstanceKey replica) implements Operation {
+public record MakeLocalSource(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -31,11 +30,6 @@ public record MakeLocalSource(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "let " + replica + " take over from the intermediate source above it";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override

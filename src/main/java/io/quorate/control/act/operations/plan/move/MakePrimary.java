@@ -1,7 +1,6 @@
 package io.quorate.control.act.operations.plan.move;
 
 import io.quorate.control.act.operations.plan.Cause;
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -26,7 +25,7 @@ import java.util.Optional;
  * Promotes a replica of a dead primary and moves its siblings below it by GTID. Unlike a failover, it runs no hooks and
  * does not select a candidate. Refuses if the primary is reachable or a sibling is ahead of the replica.
  */
-public record MakePrimary(InstanceKey replica) implements Operation {
+public record MakePrimary(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -36,11 +35,6 @@ public record MakePrimary(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "make " + replica + " the primary";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override

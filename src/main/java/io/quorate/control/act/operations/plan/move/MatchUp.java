@@ -1,6 +1,5 @@
 package io.quorate.control.act.operations.plan.move;
 
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Moves a replica below its grandparent by Pseudo-GTID. The current source may be unreachable. */
-public record MatchUp(InstanceKey replica) implements Operation {
+public record MatchUp(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -23,11 +22,6 @@ public record MatchUp(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "match " + replica + " below the source of its source";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override

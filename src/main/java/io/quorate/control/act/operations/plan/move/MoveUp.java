@@ -2,7 +2,6 @@ package io.quorate.control.act.operations.plan.move;
 
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Checked;
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -28,7 +27,7 @@ import java.util.Optional;
  * runs to the end of the source's binary log, and then continues from the source's executed position. With GTIDs, the
  * source keeps replicating throughout.
  */
-public record MoveUp(InstanceKey replica) implements Operation {
+public record MoveUp(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -38,11 +37,6 @@ public record MoveUp(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "move " + replica + " up one level";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override

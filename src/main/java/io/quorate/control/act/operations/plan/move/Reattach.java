@@ -1,7 +1,6 @@
 package io.quorate.control.act.operations.plan.move;
 
 import io.quorate.control.act.operations.plan.Cause;
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
@@ -21,7 +20,7 @@ import java.util.Optional;
  * Undoes a {@link Detach}. Both threads are started, because the I/O thread may have exhausted its retries while the
  * replica was detached.
  */
-public record Reattach(InstanceKey replica) implements Operation {
+public record Reattach(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -31,11 +30,6 @@ public record Reattach(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "reattach " + replica + " to its source";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override

@@ -1,16 +1,14 @@
 package io.quorate.control.act.operations.plan.move;
 
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
-import java.util.List;
 
 /** Moves all siblings of a replica below it. */
-public record TakeSiblings(InstanceKey replica) implements Operation {
+public record TakeSiblings(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -20,11 +18,6 @@ public record TakeSiblings(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "place the siblings of " + replica + " below it";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.quorate.control.act.operations.plan.move;
 
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Checked;
-import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -28,7 +27,7 @@ import java.util.Optional;
  * Swaps a replica with its intermediate source: the replica moves below its grandparent, and then the source moves
  * below the replica. If the second move fails, both keep replicating as siblings.
  */
-public record TakeSource(InstanceKey replica) implements Operation {
+public record TakeSource(InstanceKey replica) implements ReplicaOperation {
 
     @Override
     public String name() {
@@ -38,11 +37,6 @@ public record TakeSource(InstanceKey replica) implements Operation {
     @Override
     public String describe() {
         return "swap " + replica + " with its source";
-    }
-
-    @Override
-    public List<InstanceKey> namedServers() {
-        return List.of(replica);
     }
 
     @Override
