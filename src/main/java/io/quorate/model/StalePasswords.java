@@ -8,14 +8,17 @@ import java.util.List;
  * @param isMonitoringStale the password with which this node connects
  * @param isReplicationStale {@code ReplicationPassword}
  * @param channels the channels whose stored password is stale
+ * @param usersWithTwo Quorate's users that have a second password, which is about to become stale
  */
-public record StalePasswords(boolean isMonitoringStale, boolean isReplicationStale, List<String> channels) {
+public record StalePasswords(
+        boolean isMonitoringStale, boolean isReplicationStale, List<String> channels, List<String> usersWithTwo) {
 
     public StalePasswords {
         channels = List.copyOf(channels);
+        usersWithTwo = List.copyOf(usersWithTwo);
     }
 
     public boolean isEmpty() {
-        return !isMonitoringStale && !isReplicationStale && channels.isEmpty();
+        return !isMonitoringStale && !isReplicationStale && channels.isEmpty() && usersWithTwo.isEmpty();
     }
 }

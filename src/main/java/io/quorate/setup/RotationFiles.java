@@ -64,7 +64,7 @@ public record RotationFiles(SetupFolder folder, MySqlAccount account) {
         }
     }
 
-    /** The new password of a rotation that has begun. */
+    /** The new password of a rotation that has begun, even if it has been cancelled. */
     public Optional<Secret> pendingPassword() throws IOException {
         if (!Files.exists(pendingFile())) {
             return Optional.empty();
@@ -77,11 +77,39 @@ public record RotationFiles(SetupFolder folder, MySqlAccount account) {
     /** Generates the new password. It is on disk before any server knows it. */
     public Secret begin() throws IOException {
         String password = NewInstallation.newPassword();
-        FileChanges files = new FileChanges(folder);
-        Files.deleteIfExists(channelsFile());
-        files.put(pendingFile(), password + "\n");
-        files.write();
+        deleteProgress();
+        write(pendingFile(), password + "\n");
         return Secret.of(password);
+    }
+
+    /** The password that the nodes' files had before the rotation. Empty if they have kept it, or if it was not saved. */
+    public Optional<Secret> replacedPassword() throws IOException {
+        return Files.exists(replacedFile())
+                ? Optional.of(Secret.of(FileErrors.readText(replacedFile()).strip()))
+                : Optional.empty();
+    }
+
+    /** Saves the password to which a cancellation returns. */
+    public void keepReplacedPassword(Secret password) throws IOException {
+        write(replacedFile(), password.reveal() + "\n");
+    }
+
+    public boolean isCancelled() {
+        return Files.exists(pendingFile()) && Files.exists(cancelledFile());
+    }
+
+    /** From now on, a channel counts as switched once it has the earlier password again. */
+    public void cancel() throws IOException {
+        if (!isCancelled()) {
+            Files.deleteIfExists(channelsFile());
+            write(cancelledFile(), "");
+        }
+    }
+
+    private void write(Path file, String content) throws IOException {
+        FileChanges files = new FileChanges(folder);
+        files.put(file, content);
+        files.write();
     }
 
     /** Writes the password to every node's folder. */
@@ -113,7 +141,21 @@ public record RotationFiles(SetupFolder folder, MySqlAccount account) {
 
     public void end() throws IOException {
         Files.delete(pendingFile());
-        Files.deleteIfExists(channelsFile());
+        deleteProgress();
+    }
+
+    private void deleteProgress() throws IOException {
+        for (Path file : List.of(channelsFile(), replacedFile(), cancelledFile())) {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private Path replacedFile() {
+        return pendingFile().resolveSibling("old-" + account.fileName);
+    }
+
+    private Path cancelledFile() {
+        return pendingFile().resolveSibling(account.label() + "-cancelled");
     }
 
     private Path pendingFile() {

@@ -43,7 +43,8 @@ public final class RunningNodes {
     private String lastAnswering;
 
     /** @param source empty if the server has none, or if the nodes do not know it */
-    public record KnownServer(InstanceKey key, String cluster, boolean isPrimary, Optional<InstanceKey> source) {}
+    public record KnownServer(
+            InstanceKey key, String cluster, boolean isPrimary, Optional<InstanceKey> source, boolean isUnreachable) {}
 
     /** @param environment its variables override those of {@code admin.env} */
     public RunningNodes(SetupFolder folder, Map<String, String> environment) throws IOException {
@@ -86,7 +87,8 @@ public final class RunningNodes {
                     key(server.path("key")).orElseThrow(),
                     server.path("cluster").asText(),
                     server.path("isPrimary").asBoolean(),
-                    key(server.path("source"))));
+                    key(server.path("source")),
+                    !server.path("reach").path("isReachable").asBoolean(true)));
         }
         return servers;
     }
@@ -95,15 +97,16 @@ public final class RunningNodes {
         return text.isTextual() ? InstanceKey.parse(text.asText()) : Optional.empty();
     }
 
-    /** Why these servers may be changing their roles or their data; empty if none is. */
-    public List<String> unsettled(List<KnownServer> servers) throws IOException, InterruptedException {
+    /** May include servers that were forgotten. */
+    public Set<InstanceKey> fencedServers() throws IOException, InterruptedException {
+        Set<InstanceKey> fenced = new HashSet<>();
+        items("fences").forEach(fence -> key(fence.path("instance")).ifPresent(fenced::add));
+        return fenced;
+    }
+
+    /** Why servers may be changing their roles or their data; empty if none is. */
+    public List<String> unsettled() throws IOException, InterruptedException {
         List<String> reasons = new ArrayList<>();
-        for (JsonNode fence : items("fences")) {
-            // A fence outlasts a server that was forgotten.
-            key(fence.path("instance"))
-                    .filter(fenced -> servers.stream().map(KnownServer::key).anyMatch(fenced::equals))
-                    .ifPresent(fenced -> reasons.add(fenced + " is fenced; rejoin, rebuild or forget it"));
-        }
         JsonNode findings = read("findings?consistency=leader");
         if (!findings.path("isComplete").asBoolean()) {
             reasons.add("The leader is starting, is unhealthy or has no quorum; see quorate-client status");
@@ -137,7 +140,7 @@ public final class RunningNodes {
                         .valueStream()
                         .noneMatch(
                                 key -> key.asText().equals(account.passwordKey().name()))) {
-                    problems.add(url + " does not use the new password yet");
+                    problems.add(url + " has not switched yet");
                 }
             } catch (IOException e) {
                 errors.add(String.valueOf(e.getMessage()));

@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.app.settings.Features;
 import io.quorate.app.settings.MySqlSettingsMapper;
@@ -72,6 +73,9 @@ public final class RotatePasswordCommand implements Callable<Integer> {
                     "Drop the old password although clients that the nodes do not know read binary logs with the account.")
     private boolean ignoresUnknownReplicas;
 
+    @Option(names = "--cancel", description = "Return to the old password of a rotation that is not complete.")
+    private boolean cancels;
+
     @Option(names = "--yes", description = "Begin without asking.")
     private boolean isConfirmed;
 
@@ -105,12 +109,11 @@ public final class RotatePasswordCommand implements Callable<Integer> {
                 Duration.ofSeconds(waitSeconds),
                 allowsPause,
                 ignoresUnknownReplicas);
-        return new PasswordRotation(
-                        files,
-                        new RunningNodes(folder, environment),
-                        options,
-                        spec.commandLine().getOut())
-                .run(MySqlSettingsMapper.settings(config), admin.account(environment, terminal), this::confirm)
+        PasswordRotation rotation = new PasswordRotation(
+                files, new RunningNodes(folder, environment), options, spec.commandLine().getOut());
+        MySqlSettings settings = MySqlSettingsMapper.settings(config);
+        Accounts.Account administrator = admin.account(environment, terminal);
+        return (cancels ? rotation.cancel(settings, administrator) : rotation.run(settings, administrator, this::confirm))
                 .exitCode;
     }
 

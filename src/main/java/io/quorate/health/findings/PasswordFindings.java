@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Reports the passwords that would fail at the next login. */
+/** Reports the passwords that would fail at the next login, and unfinished rotations. */
 final class PasswordFindings {
 
     private PasswordFindings() {}
@@ -43,6 +43,17 @@ final class PasswordFindings {
                     .filter(member -> hasStaleChannel(facts, member))
                     .forEach(replica -> findings.add(ofChannel(facts, replica)));
         }
+        facts.topology()
+                .primary()
+                .flatMap(PasswordFindings::stalePasswords)
+                .map(StalePasswords::usersWithTwo)
+                .filter(users -> !users.isEmpty())
+                .ifPresent(users -> findings.add(facts.finding(
+                        FindingCode.PASSWORD_ROTATION_UNFINISHED,
+                        "A password rotation is unfinished: the primary accepts two passwords for " + String.join(" and ", users),
+                        Actions.instruction(
+                                Kind.NONE,
+                                "Run quorate rotate-password again to complete it, or add --cancel. If you added the password yourself, remove the one that is not in use."))));
         return findings;
     }
 

@@ -71,6 +71,7 @@ public enum FindingCode {
     SERVER_REPLACED(WARNING, OUTSIDE, "Another server answers at the address of a former primary or lost replica."),
     SERVER_LEFT_BEHIND(WARNING, QUORATE, "A former primary or lost replica has not rejoined its cluster."),
     ERRANT_TRANSACTIONS(WARNING, OUTSIDE, "A server has transactions that its source or the current primary lacks."),
+    PASSWORD_ROTATION_UNFINISHED(INFO, OUTSIDE, "The primary accepts two passwords for one of Quorate's accounts."),
     UNACKNOWLEDGED_TRANSACTIONS(INFO, OUTSIDE, "No client saw the errant transactions of a former primary succeed."),
     TRANSACTIONS_DISCARDED(
             WARNING,

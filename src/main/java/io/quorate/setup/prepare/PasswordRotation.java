@@ -1,5 +1,7 @@
 package io.quorate.setup.prepare;
 
+import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.sql.CallDeadline;
@@ -25,6 +27,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The nodes switch before the channels. From then on, every channel that a recovery sets up gets the new password,
  * and the leader can switch the other channels under its own locks, without being sent a password.
+ *
+ * <p>A cancelled rotation takes the same steps towards the earlier password.
  */
 public final class PasswordRotation {
 
@@ -83,127 +87,169 @@ public final class PasswordRotation {
             throws IOException, InterruptedException {
         try (AdminSessions sessions = new AdminSessions(settings, administrator, options.ssh())) {
             RotationServers servers = new RotationServers(sessions, options);
-
-            Optional<Secret> pending = files.pendingPassword();
-            if (pending.isEmpty()) {
-                printPlan(survey(servers, pending));
+            RotationSurvey survey = new RotationSurvey(files, nodes, servers, options.current());
+            if (files.pendingPassword().isEmpty()) {
+                List<ServerAccount> fleet = survey.read();
+                Delay.throwIfAny(fleet.stream()
+                        .filter(server -> server.server().isPrimary())
+                        .flatMap(server -> server.statementObstacle().stream())
+                        .toList());
+                printPlan(fleet, survey.downServers());
                 if (!consent.getAsBoolean()) {
                     return Outcome.INCOMPLETE;
                 }
+                files.begin();
             }
-            Secret password = pending.isPresent() ? pending.get() : files.begin();
+            Secret password = files.pendingPassword().orElseThrow();
             servers.addKnownPassword(password);
-            return rotate(servers, password);
+            files.replacedPassword().ifPresent(servers::addKnownPassword);
+            return files.isCancelled() ? goBack(servers, survey) : rotate(servers, survey, password);
         } catch (Delay delay) {
             boolean hasBegun = files.pendingPassword().isPresent();
             print((hasBegun
-                            ? "\nThe rotation is not complete:\n"
+                            ? "\nThe " + work() + " is not complete:\n"
                             : "The rotation cannot begin, and nothing was changed:\n")
-                    + delay.getMessage() + "\nRemove the cause, and run the same command again.");
+                    + delay.getMessage() + "\nRemove the cause, and run the same command again."
+                    + (hasBegun && !files.isCancelled() ? " Or add --cancel to return to the old password." : ""));
             return Outcome.INCOMPLETE;
         }
     }
 
-    private void printPlan(List<ServerAccount> fleet) {
+    /** Returns to the password that the nodes had before the rotation. */
+    public Outcome cancel(MySqlSettings settings, Accounts.Account administrator)
+            throws IOException, InterruptedException {
+        Secret password = files.pendingPassword().orElse(null);
+        if (password == null) {
+            print("No rotation of the " + account.label() + " password has begun, so there is nothing to cancel.");
+            return Outcome.READY;
+        }
+        if (files.replacedPassword().isEmpty() && options.current().password().equals(password)) {
+            throw new IllegalArgumentException(
+                    "the set-up folder no longer has the old password; complete the rotation without --cancel");
+        }
+        files.cancel();
+        return run(settings, administrator, () -> false);
+    }
+
+    private Outcome goBack(RotationServers servers, RotationSurvey survey)
+            throws Delay, IOException, InterruptedException {
+        Secret old = survey.wantedPassword().orElseThrow();
+        List<ServerAccount> fleet = survey.read();
+        if (files.replacedPassword().isPresent() || fleet.stream().anyMatch(server -> server.refuses(old))) {
+            return rotate(servers, survey, old);
+        }
+        // No node or channel has had the new password. A replica that is behind gets its addition and its removal.
+        servers.change(fleet, server -> server.dropStatements(old));
+        files.end();
+        print("The rotation is cancelled. The account has only its old password.");
+        return Outcome.READY;
+    }
+
+    private String work() {
+        return files.isCancelled() ? "cancellation" : "rotation";
+    }
+
+    /** What the messages call the password that is to remain. */
+    private String wanted() {
+        return files.isCancelled() ? "the old password" : "the new password";
+    }
+
+    private void printPlan(List<ServerAccount> fleet, List<InstanceKey> down) {
         List<String> names = fleet.stream()
                 .filter(server -> !server.accounts().isEmpty())
                 .map(server -> server.key().toString())
                 .toList();
         print("The account " + options.current().user() + " gets a new, generated password on "
                 + String.join(", ", names) + ".");
+        if (!down.isEmpty()) {
+            print("Servers that are down get it in a later run: " + names(down) + ".");
+        }
         fleet.stream()
-                .filter(server ->
-                        !server.addStatements(options.current().password()).isEmpty())
+                .filter(server -> server.refuses(options.current().password()))
                 .forEach(server -> print("On " + server.key()
                         + ", its password is not the configured one. That password is replaced too."));
         print("The old password works until every node" + (account == MySqlAccount.REPLICATION ? " and replica" : "")
                 + " uses the new one. Any other program that uses this account then needs the new password.");
     }
 
-    private Outcome rotate(RotationServers servers, Secret password) throws Delay, IOException, InterruptedException {
-        servers.change(survey(servers, Optional.of(password)), server -> server.addStatements(password));
-        List<ServerAccount> fleet = surveyAccepting(servers, password);
-        for (ServerAccount server : fleet) {
+    private Outcome rotate(RotationServers servers, RotationSurvey survey, Secret password)
+            throws Delay, IOException, InterruptedException {
+        if (options.current().password().equals(password)) {
+            readmitReturnedServers(servers, survey, password);
+        }
+        servers.change(survey.read(), server -> server.addStatements(password));
+        for (ServerAccount server : surveyAccepting(survey, password)) {
             servers.verifyLogin(server, password);
         }
-        print("Every server accepts the new password.");
+        print("Every server " + (survey.downServers().isEmpty() ? "" : "that is up ") + "accepts " + wanted() + ".");
 
+        if (!files.isCancelled() && !options.current().password().equals(password)) {
+            files.keepReplacedPassword(options.current().password());
+        }
         files.giveToNodes(password).replacementNotice().forEach(this::print);
         List<String> outdatedNodes = nodesWithout(password);
         if (!outdatedNodes.isEmpty()) {
             printCopyCommands(outdatedNodes);
             return Outcome.INCOMPLETE;
         }
-        print("Every node uses the new password.");
+        print("Every node uses " + wanted() + ".");
 
-        switchChannels(servers, surveyAccepting(servers, password), password);
+        switchChannels(servers, surveyAccepting(survey, password), password, _ -> true);
 
         if (account == MySqlAccount.REPLICATION && !options.ignoresUnknownReplicas()) {
-            awaitOnlyKnownReplicas(servers, password);
+            awaitOnlyKnownReplicas(survey, password);
         }
 
         // Switching takes a while, so the evidence for the last step is gathered again.
         Delay.throwIfAny(nodesWithout(password));
-        fleet = surveyAccepting(servers, password);
+        List<ServerAccount> fleet = surveyAccepting(survey, password);
         requireChannelsSwitched(fleet, password);
         servers.change(fleet, server -> server.dropStatements(password));
-        Delay.throwIfAny(survey(servers, Optional.of(password)).stream()
+        Delay.throwIfAny(survey.read().stream()
                 .filter(server -> !server.hasOnly(password))
                 .map(server -> server.key() + " still has another password")
                 .toList());
+        if (!survey.downServers().isEmpty()) {
+            print("Every server that is up accepts only " + wanted() + ". Run the same command again when "
+                    + names(survey.downServers()) + " can be reached. If a server is retired, remove it with quorate-client forget first.");
+            return Outcome.INCOMPLETE;
+        }
+        print("Every server accepts only " + wanted() + ". The " + work() + " is complete.");
         files.end();
-        print("No server accepts the old password any more. The rotation is complete.");
         return Outcome.READY;
     }
 
-    /** Reads every server that the nodes know. */
-    private List<ServerAccount> survey(RotationServers servers, Optional<Secret> password)
-            throws Delay, InterruptedException {
-        List<ServerAccount> fleet;
-        try {
-            List<RunningNodes.KnownServer> known = nodes.servers();
-            Delay.throwIfAny(nodes.unsettled(known));
-            fleet = servers.read(known);
-        } catch (IOException e) {
-            throw new Delay(String.valueOf(e.getMessage()));
+    /** A server that was down when the others lost their other password cannot get the change by itself. */
+    private void readmitReturnedServers(RotationServers servers, RotationSurvey survey, Secret password)
+            throws Delay, IOException, InterruptedException {
+        if (!nodesWithout(password).isEmpty()) {
+            return;
         }
-        List<String> obstacles = new ArrayList<>();
-        if (fleet.stream().allMatch(server -> server.accounts().isEmpty())) {
-            obstacles.add("The nodes know no server that has the account "
-                    + options.current().user() + "; discover the clusters first");
-        }
-        for (ServerAccount server : fleet) {
-            obstacles.addAll(server.obstacles(password));
-            if (account == MySqlAccount.MONITORING && !server.channels().isEmpty()) {
-                obstacles.add(server.key()
-                        + " replicates with the monitoring account; change its channel to ReplicationUser");
+        List<ServerAccount> fleet = survey.read();
+        switchChannels(servers, fleet, password, source -> source.hasOnly(password));
+        if (account == MySqlAccount.MONITORING) {
+            for (ServerAccount server : fleet) {
+                // The nodes cannot log in to start or repoint it.
+                if (server.server().isUnreachable() && !server.isReplicating()) {
+                    servers.changeWithoutLogging(server.server(), current -> current.addStatements(password));
+                }
             }
-            server.channels().stream()
-                    .filter(channel -> channel.source().isPresent()
-                            && knownSource(fleet, server, channel).isEmpty())
-                    .forEach(channel -> obstacles.add(server.key() + " replicates from "
-                            + channel.source().orElseThrow()
-                            + ", which the nodes do not know by that name; discover or reattach it"));
         }
-        Delay.throwIfAny(obstacles);
-        return fleet;
     }
 
-    private List<ServerAccount> surveyAccepting(RotationServers servers, Secret password)
-            throws Delay, InterruptedException {
-        List<ServerAccount> fleet = survey(servers, Optional.of(password));
+    private List<ServerAccount> surveyAccepting(RotationSurvey survey, Secret password)
+            throws Delay, IOException, InterruptedException {
+        List<ServerAccount> fleet = survey.read();
+        String wanted = wanted();
         Delay.throwIfAny(fleet.stream()
-                .filter(server -> !server.addStatements(password).isEmpty())
-                .map(server -> server.key() + " does not have the new password")
+                .filter(server -> server.refuses(password))
+                .map(server -> server.key() + " does not have " + wanted)
                 .toList());
         return fleet;
     }
 
-    /** The channel's source, under the name by which the nodes know it. */
-    private static Optional<InstanceKey> knownSource(
-            List<ServerAccount> fleet, ServerAccount replica, Channel channel) {
-        return (replica.sourceCount() == 1 ? replica.server().source() : channel.source())
-                .filter(source -> fleet.stream().anyMatch(server -> server.key().equals(source)));
+    private static String names(List<InstanceKey> servers) {
+        return servers.stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
     }
 
     private List<String> nodesWithout(Secret password) throws Delay, InterruptedException {
@@ -216,7 +262,7 @@ public final class PasswordRotation {
 
     private void printCopyCommands(List<String> outdatedNodes) {
         print("\nBoth passwords work until the nodes have switched:\n  - " + String.join("\n  - ", outdatedNodes));
-        print("\nCopy the new password to the nodes and reload them. Then run the same command again.\n");
+        print("\nCopy " + wanted() + " to the nodes and reload them. Then run the same command again.\n");
         for (String node : files.folder().nodes()) {
             String login = "root@" + node;
             print("  scp " + ShellWord.of(files.passwordFile(node)) + " " + ShellWord.of(login + ":/etc/quorate/")
@@ -224,19 +270,22 @@ public final class PasswordRotation {
         }
     }
 
-    private void switchChannels(RotationServers servers, List<ServerAccount> fleet, Secret password)
+    private void switchChannels(
+            RotationServers servers, List<ServerAccount> fleet, Secret password, Predicate<ServerAccount> ofSource)
             throws Delay, IOException, InterruptedException {
         for (ServerAccount server : fleet) {
             for (Channel channel : server.channels()) {
-                if (hasPassword(server, channel, password)) {
+                ServerAccount source = channel.source().isEmpty()
+                        ? server
+                        : RotationSurvey.sourceOf(fleet, server, channel).orElseThrow();
+                if (hasPassword(server, channel, password) || !ofSource.test(source)) {
                     continue;
                 }
                 if (channel.source().isEmpty()) {
                     servers.storeInIdleChannel(server, channel.name(), password);
                 } else {
-                    switchRunningChannel(
-                            server.key(), knownSource(fleet, server, channel).orElseThrow());
-                    print(server.key() + " replicates with the new password.");
+                    switchRunningChannel(server.key(), source.key());
+                    print(server.key() + " replicates with " + wanted() + ".");
                 }
                 files.addSwitchedChannel(entry(server, channel));
             }
@@ -267,10 +316,10 @@ public final class PasswordRotation {
         for (ServerAccount server : fleet) {
             for (Channel channel : server.channels()) {
                 if (!hasPassword(server, channel, password)) {
-                    obstacles.add(server.key() + " has a channel without the new password");
+                    obstacles.add(server.key() + " has a channel without " + wanted());
                 } else if (!channel.isRunning() && channel.source().isPresent()) {
                     obstacles.add(server.key()
-                            + " does not replicate, so its new password is unproven; see quorate-client status");
+                            + " does not replicate, so its password is unproven; see quorate-client status");
                 }
             }
         }
@@ -278,11 +327,11 @@ public final class PasswordRotation {
     }
 
     /** Waits, because a source can list a replica's former connection for a while. */
-    private void awaitOnlyKnownReplicas(RotationServers servers, Secret password)
+    private void awaitOnlyKnownReplicas(RotationSurvey survey, Secret password)
             throws Delay, IOException, InterruptedException {
         CallDeadline deadline = CallDeadline.in(options.replicaWait());
         while (true) {
-            List<ServerAccount> fleet = surveyAccepting(servers, password);
+            List<ServerAccount> fleet = surveyAccepting(survey, password);
             requireChannelsSwitched(fleet, password);
             long channels = fleet.stream()
                     .flatMap(server -> server.channels().stream())
@@ -297,7 +346,7 @@ public final class PasswordRotation {
             if (deadline.isExpired()) {
                 throw new Delay(readers.size() + " clients read binary logs with this account ("
                         + String.join(", ", readers) + "), but the nodes know only " + channels
-                        + ". Discover the others, or give them the new password and add --ignore-unknown-replicas");
+                        + ". Discover the others, or give them " + wanted() + " and add --ignore-unknown-replicas");
             }
             Thread.sleep(POLL_MILLIS);
         }

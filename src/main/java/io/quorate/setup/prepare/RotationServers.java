@@ -39,6 +39,7 @@ final class RotationServers {
     private final boolean usesSockets;
     private final List<Secret> knownPasswords = new ArrayList<>();
     private final Set<InstanceKey> opened = new HashSet<>();
+    private final Set<InstanceKey> down = new HashSet<>();
 
     RotationServers(AdminSessions sessions, PasswordRotation.Options options) {
         this.sessions = sessions;
@@ -52,26 +53,36 @@ final class RotationServers {
         knownPasswords.add(password);
     }
 
+    /** Whether neither the nodes nor this run could connect to the server. */
+    boolean isDown(InstanceKey key) {
+        return down.contains(key);
+    }
+
+    /** Reads the servers that are not {@linkplain #isDown down}. */
     List<ServerAccount> read(List<KnownServer> servers) throws Delay {
         List<String> problems = new ArrayList<>();
         for (KnownServer server : servers) {
             if (opened.add(server.key())) {
                 sessions.open(server.key())
                         .ifPresentOrElse(
-                                problems::add,
+                                problem -> {
+                                    if (server.isUnreachable()) {
+                                        down.add(server.key());
+                                    } else {
+                                        problems.add(problem);
+                                    }
+                                },
                                 () -> checkTls(server.key())
                                         .or(() -> checkSocket(server.key()))
                                         .ifPresent(problems::add));
             }
         }
-        if (!problems.isEmpty()) {
-            problems.add(
-                    "Every server must get the new password. If a server is retired, forget it with quorate-client forget");
-            throw new Delay(problems);
-        }
+        Delay.throwIfAny(problems);
         List<ServerAccount> accounts = new ArrayList<>();
         for (KnownServer server : servers) {
-            accounts.add(read(server));
+            if (!isDown(server.key())) {
+                accounts.add(read(server));
+            }
         }
         return accounts;
     }
@@ -119,14 +130,14 @@ final class RotationServers {
             ServerAccount first = cluster.get(0);
             if (cluster.size() == 1 && !first.isWritable() && first.sourceCount() == 0) {
                 // A spare server must stay without transactions.
-                run(first.key(), statements.apply(read(first.server())), /* isLogged= */ false);
+                changeWithoutLogging(first.server(), statements);
                 continue;
             }
             ServerAccount primary = read(primaryOf(cluster).server());
             if (!primary.isWritable()) {
                 throw new Delay(primary.key() + " has become read-only");
             }
-            run(primary.key(), statements.apply(primary), /* isLogged= */ true);
+            run(primary, statements.apply(primary), /* isLogged= */ true);
             CallDeadline deadline = CallDeadline.in(replicaWait);
             for (ServerAccount replica : cluster) {
                 if (!awaitChange(replica.server(), primary.key(), statements, deadline)) {
@@ -136,6 +147,11 @@ final class RotationServers {
             }
         }
         Delay.throwIfAny(lagging);
+    }
+
+    void changeWithoutLogging(KnownServer server, Function<ServerAccount, List<Secret>> statements) throws Delay {
+        ServerAccount current = read(server);
+        run(current, statements.apply(current), /* isLogged= */ false);
     }
 
     /** A statement on any other server would be an errant transaction. */
@@ -166,9 +182,10 @@ final class RotationServers {
                     && executed(replica.key())
                             .filter(set -> set.contains(logged.get()))
                             .isPresent();
-            List<Secret> missing = statements.apply(read(replica));
+            ServerAccount current = read(replica);
+            List<Secret> missing = statements.apply(current);
             if (missing.isEmpty() || isCaughtUp) {
-                run(replica.key(), missing, /* isLogged= */ false);
+                run(current, missing, /* isLogged= */ false);
                 return true;
             }
             if (deadline.isExpired()) {
@@ -186,15 +203,43 @@ final class RotationServers {
         }
     }
 
-    private void run(InstanceKey key, List<Secret> statements, boolean isLogged) throws Delay {
-        Session session = sessions.to(key);
+    private void run(ServerAccount server, List<Secret> statements, boolean isLogged) throws Delay {
+        if (statements.isEmpty()) {
+            return;
+        }
+        Delay.throwIfAny(server.statementObstacle().stream().toList());
+        Session session = sessions.to(server.key());
         try {
-            for (Secret statement : statements) {
-                session.query("SET SESSION sql_log_bin = " + (isLogged ? 1 : 0));
-                session.query(statement.reveal());
+            // The server stays read-only for applications.
+            boolean clearsSuperReadOnly = !isLogged
+                    && !server.version().isMariaDb()
+                    && session.query("SELECT @@super_read_only AS is_on").get(0).isYes("is_on");
+            session.query("SET SESSION sql_log_bin = " + (isLogged ? 1 : 0));
+            try {
+                if (clearsSuperReadOnly) {
+                    session.query("SET GLOBAL super_read_only = OFF");
+                }
+                for (Secret statement : statements) {
+                    send(server, statement);
+                }
+            } finally {
+                if (clearsSuperReadOnly) {
+                    session.query(SettingPlanner.SET_SUPER_READ_ONLY);
+                }
             }
         } catch (SQLException e) {
-            throw failure(key, e);
+            throw failure(server.key(), e);
+        }
+    }
+
+    private void send(ServerAccount server, Secret statement) throws Delay, SQLException {
+        Session session = sessions.to(server.key());
+        session.query(statement.reveal());
+        // IF EXISTS makes MariaDB report a refusal as a warning.
+        if (server.version().isMariaDb()) {
+            Delay.throwIfAny(session.query("SHOW WARNINGS").stream()
+                    .map(warning -> server.key() + " has refused the change: " + warning.textOrEmpty("message"))
+                    .toList());
         }
     }
 

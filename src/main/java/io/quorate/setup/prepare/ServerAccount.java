@@ -20,6 +20,7 @@ import java.util.Optional;
 /**
  * One user's passwords and uses on one server.
  *
+ * @param rejectsHashes whether MariaDB's strict password validation refuses a password that is given as a hash
  * @param accounts one for each of the user's hosts
  * @param channels the channels that store this user
  * @param binlogReaders the addresses from which this user reads the binary log
@@ -28,10 +29,16 @@ record ServerAccount(
         KnownServer server,
         ServerVersion version,
         boolean isWritable,
+        boolean rejectsHashes,
         int sourceCount,
+        boolean isReplicating,
         List<AccountPasswords> accounts,
         List<Channel> channels,
         List<String> binlogReaders) {
+
+    private static final String STRICT_VALIDATION = "SELECT 1 FROM information_schema.plugins"
+            + " WHERE plugin_type = 'PASSWORD VALIDATION' AND plugin_status = 'ACTIVE' AND EXISTS (SELECT 1"
+            + " FROM information_schema.global_variables WHERE variable_name = 'strict_password_validation' AND variable_value = 'ON')";
 
     /**
      * @param source empty if the channel only keeps the account for later, as on a primary
@@ -56,6 +63,7 @@ record ServerAccount(
         }
         List<Channel> channels = new ArrayList<>();
         int sourceCount = 0;
+        boolean isReplicating = false;
         for (Row row : session.query(Dialect.of(version).replicationStatus().get(0))) {
             String name = row.textOrEmpty("channel_name", "connection_name");
             Optional<InstanceKey> source = Optional.of(
@@ -63,9 +71,10 @@ record ServerAccount(
                                     row.numberOrZero("source_port", "master_port")))
                     .filter(key -> !key.host().isEmpty() && !key.host().equals("_"));
             sourceCount += source.isPresent() ? 1 : 0;
+            boolean isRunning = row.isYes("replica_io_running", "slave_io_running")
+                    && row.isYes("replica_sql_running", "slave_sql_running");
+            isReplicating |= isRunning;
             if (row.textOrEmpty("source_user", "master_user").equals(user)) {
-                boolean isRunning = row.isYes("replica_io_running", "slave_io_running")
-                        && row.isYes("replica_sql_running", "slave_sql_running");
                 channels.add(new Channel(name, source, isRunning, Optional.ofNullable(stored.remove(name))));
             }
             stored.remove(name);
@@ -76,7 +85,9 @@ record ServerAccount(
                 server,
                 version,
                 !variables.isReadOnly(),
+                version.isMariaDb() && !session.query(STRICT_VALIDATION).isEmpty(),
                 sourceCount,
+                isReplicating,
                 AccountPasswords.read(session, version, List.of(user)).stream()
                         .filter(account ->
                                 !account.isLocal() || knownPasswords.stream().anyMatch(account::accepts))
@@ -95,8 +106,25 @@ record ServerAccount(
         return server.key();
     }
 
-    /** Why no rotation can continue on this server. */
-    List<String> obstacles(Optional<Secret> newPassword) {
+    boolean refuses(Secret password) {
+        return accounts.stream().anyMatch(account -> account.refuses(password));
+    }
+
+    /** Why statements cannot be sent to this server. A replica applies them regardless. */
+    Optional<String> statementObstacle() {
+        return rejectsHashes && !accounts.isEmpty()
+                ? Optional.of(key()
+                        + " validates passwords strictly, so it refuses hashes, and the password itself would reach its binary log."
+                        + " Run SET GLOBAL strict_password_validation = OFF there until the rotation is complete")
+                : Optional.empty();
+    }
+
+    /**
+     * Why no rotation can continue on this server.
+     *
+     * @param added the passwords that this rotation may have added
+     */
+    List<String> obstacles(List<Secret> added) {
         if (!accounts.isEmpty() && !AccountPasswords.allowsTwo(version)) {
             return List.of(key() + " cannot keep two passwords; that needs MySQL 8.0.14 or MariaDB 10.4");
         }
@@ -108,7 +136,7 @@ record ServerAccount(
                         subject
                                 + " must use only caching_sha2_password or mysql_native_password, with the default hash format");
             } else if (account.hashes().size() > 1
-                    && newPassword.filter(newest(account)::matches).isEmpty()) {
+                    && added.stream().noneMatch(newest(account)::matches)) {
                 obstacles.add(subject
                         + " has a second password that this command did not add. Remove the one that is not in use"
                         + (version.isMariaDb()
@@ -131,7 +159,7 @@ record ServerAccount(
                         account,
                         version.isMariaDb()
                                 ? "IDENTIFIED VIA "
-                                        + nativeClause(account.hashes().get(0)) + " OR "
+                                        + nativeClause(newest(account)) + " OR "
                                         + nativeClause(PasswordHash.nativeOf(password))
                                 : "IDENTIFIED BY " + SqlText.quoteWithEscapes(password.reveal())
                                         + " RETAIN CURRENT PASSWORD"))
@@ -140,15 +168,21 @@ record ServerAccount(
 
     /** The statements that leave only this password. */
     List<Secret> dropStatements(Secret password) {
-        return accounts.stream()
-                .filter(account ->
-                        account.hashes().size() > 1 && newest(account).matches(password))
-                .map(account -> alter(
-                        account,
-                        version.isMariaDb()
-                                ? "IDENTIFIED VIA " + nativeClause(PasswordHash.nativeOf(password))
-                                : "DISCARD OLD PASSWORD"))
-                .toList();
+        List<Secret> statements = new ArrayList<>();
+        for (AccountPasswords account : accounts) {
+            if (account.hashes().size() < 2 || !account.accepts(password)) {
+                continue;
+            }
+            if (version.isMariaDb()) {
+                statements.add(alter(account, "IDENTIFIED VIA " + nativeClause(PasswordHash.nativeOf(password))));
+                continue;
+            }
+            if (!newest(account).matches(password)) {
+                statements.add(alter(account, "IDENTIFIED BY " + SqlText.quoteWithEscapes(password.reveal())));
+            }
+            statements.add(alter(account, "DISCARD OLD PASSWORD"));
+        }
+        return statements;
     }
 
     boolean hasOnly(Secret password) {

@@ -1,5 +1,9 @@
 package io.quorate.app.workload;
 
+import io.quorate.model.InstanceKey;
+import org.junit.jupiter.api.Test;
+import java.util.regex.Pattern;
+import java.util.EnumMap;
 import static io.quorate.app.workload.InitializedCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -44,6 +48,8 @@ class PasswordRotationIT {
 
     private static final String REPLICATION_STALE = "replication_password_stale";
     private static final String MONITORING_STALE = "monitoring_password_stale";
+
+    private static final String UNFINISHED = "password_rotation_unfinished";
 
     private final InitializedCluster cluster = new InitializedCluster();
     private final StringWriter output = new StringWriter();
@@ -95,13 +101,7 @@ class PasswordRotationIT {
 
             cluster.copyFilesAndReload();
             completeRotation(account);
-            assertAccepted(account, fresh);
-            for (SandboxServer server : cluster.servers()) {
-                assertThatThrownBy(() -> logIn(server, account, old))
-                        .isInstanceOfSatisfying(
-                                SQLException.class,
-                                e -> assertThat(e.getErrorCode()).isEqualTo(1045));
-            }
+            assertHasOnly(account, fresh, old);
         }
         cluster.awaitLosslessAndReady();
         assertThat(cluster.recoveries()).isEmpty();
@@ -199,8 +199,7 @@ class PasswordRotationIT {
         }
         assertThat(run.get()).isEqualTo(3);
         SandboxServer successor = awaitFailoverWithReplica();
-        assertThat(rotate(account)).as("the former primary is down").isEqualTo(3);
-        logIn(successor, account, old);
+        assertThat(rotate(account, "--force")).as("the former primary is down").isEqualTo(3);
 
         assertThat(cluster.runClient(
                         "quorate-client forget " + cluster.primary().key()))
@@ -208,6 +207,128 @@ class PasswordRotationIT {
         await().atMost(TIMEOUT).until(() -> rotate(account, "--force") == 0);
         assertThatThrownBy(() -> logIn(successor, account, old)).isInstanceOf(SQLException.class);
         assertFailsOverWithReplica();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    void getsPastAReplicaThatIsDown(ServerDistribution distribution) throws Exception {
+        start(distribution);
+        SandboxServer absent = cluster.servers().get(2);
+        Map<MySqlAccount, String> old = new EnumMap<>(MySqlAccount.class);
+        absent.kill();
+
+        for (MySqlAccount account : MySqlAccount.values()) {
+            old.put(account, password(account));
+            await().atMost(TIMEOUT)
+                    .until(() -> rotate(account, "--yes") == 3 && !password(account).equals(old.get(account)));
+            cluster.copyFilesAndReload();
+            await().atMost(TIMEOUT)
+                    .until(() -> rotate(account, "--force") == 3
+                            && cluster.servers().subList(0, 2).stream()
+                                    .allMatch(server -> isRefused(server, account, old.get(account))));
+        }
+
+        absent.start();
+        // The nodes cannot log in to the replica, and the replica cannot log in to the primary.
+        await().atMost(TIMEOUT).until(() -> {
+            boolean isComplete = true;
+            for (MySqlAccount account : MySqlAccount.values()) {
+                isComplete &= !isRotating(account) || rotate(account, "--wait=2") == 0;
+            }
+            return isComplete;
+        });
+        for (MySqlAccount account : MySqlAccount.values()) {
+            assertHasOnly(account, password(account), old.get(account));
+        }
+        if (!distribution.isMariaDb()) {
+            assertThat(absent.queryOne("SELECT @@super_read_only")).contains("1");
+        }
+        cluster.awaitLosslessAndReady();
+        cluster.primary().kill();
+        assertFailsOverWithReplica();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    void aCancelledRotationReturnsToTheOldPassword(ServerDistribution distribution) throws Exception {
+        start(distribution);
+        MySqlAccount account = MySqlAccount.REPLICATION;
+        String old = password(account);
+        InstanceKey stopped = cluster.servers().get(2).key();
+        assertThat(rotate(account, "--cancel")).as("nothing to cancel").isZero();
+
+        assertThat(cluster.runClient("quorate-client stop-replica " + stopped)).isZero();
+        assertThat(rotate(account, "--yes", "--wait=1")).isEqualTo(3);
+        String abandoned = Files.readString(pendingFile(account)).strip();
+        await().atMost(TIMEOUT).until(() -> findings(UNFINISHED).size() == 1);
+        assertThat(rotate(account, "--cancel")).as("a replica is still stopped").isZero();
+        assertThat(cluster.runClient("quorate-client start-replica " + stopped)).isZero();
+        SandboxTopology.awaitCaughtUp(cluster.servers().get(2), cluster.primary(), TIMEOUT);
+        assertHasOnly(account, old, abandoned);
+        await().atMost(TIMEOUT).until(() -> findings(UNFINISHED).isEmpty());
+
+        assertThat(rotate(account, "--yes")).isEqualTo(3);
+        abandoned = password(account);
+        cluster.copyFilesAndReload();
+        await().atMost(TIMEOUT)
+                .until(() -> cluster.runClient("quorate-client set-replication-password " + stopped) == 0);
+        assertThat(rotate(account, "--cancel")).as("the node has the new password").isEqualTo(3);
+        assertThat(password(account)).isEqualTo(old);
+        assertAccepted(account, old, abandoned);
+        cluster.copyFilesAndReload();
+        completeRotation(account);
+        assertHasOnly(account, old, abandoned);
+
+        cluster.awaitLosslessAndReady();
+        cluster.primary().kill();
+        assertFailsOverWithReplica();
+    }
+
+    @Test
+    void namesStrictPasswordValidationBeforeItChangesAnything() throws Exception {
+        start(ServerDistribution.MARIADB_10_11);
+        MySqlAccount account = MySqlAccount.MONITORING;
+        String old = password(account);
+        for (SandboxServer server : cluster.servers()) {
+            server.execute("SET SESSION sql_log_bin = 0", "INSTALL SONAME 'simple_password_check'");
+        }
+
+        assertThat(rotate(account, "--yes")).isEqualTo(3);
+        assertThat(isRotating(account)).isFalse();
+        String remedy = Pattern.compile("SET GLOBAL \\w+ = \\w+")
+                .matcher(output.toString())
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+
+        cluster.primary().execute(remedy);
+        assertThat(rotate(account, "--yes")).isEqualTo(3);
+        cluster.copyFilesAndReload();
+        completeRotation(account);
+        assertHasOnly(account, password(account), old);
+    }
+
+    private Path pendingFile(MySqlAccount account) {
+        return cluster.setup().root().resolve("rotation").resolve(account.fileName);
+    }
+
+    private boolean isRotating(MySqlAccount account) {
+        return Files.exists(pendingFile(account));
+    }
+
+    private void assertHasOnly(MySqlAccount account, String password, String dropped) throws SQLException {
+        assertAccepted(account, password);
+        assertThat(cluster.servers()).allMatch(server -> isRefused(server, account, dropped));
+    }
+
+    private static boolean isRefused(SandboxServer server, MySqlAccount account, String password) {
+        try {
+            logIn(server, account, password);
+            return false;
+        } catch (SQLException e) {
+            return e.getErrorCode() == 1045;
+        }
     }
 
     private static Connection lockWrites(SandboxServer replica) throws SQLException {

@@ -170,7 +170,12 @@ public final class PasswordReader {
                                                 row.textOrEmpty("user_name"),
                                                 Secret.of(row.textOrEmpty("user_password"))))
                                         .map(PasswordReader::name)
-                                        .toList()));
+                                        .toList(),
+                        accounts.stream()
+                                .filter(account -> account.hashes().size() > 1)
+                                .map(AccountPasswords::user)
+                                .distinct()
+                                .toList()));
         sessionAccount = Optional.of(
                 accounts.stream().filter(AccountPasswords::isOfSession).toList());
         boolean lacksFallback = replication.isEmpty() || stale.isReplicationStale();
