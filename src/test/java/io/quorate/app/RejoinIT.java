@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A former primary returns after a failover. */
 class RejoinIT {
@@ -148,10 +150,10 @@ class RejoinIT {
         }
     }
 
-    @Test
-    void aServerWithErrantTransactionsCannotRejoinButTheTransactionsCanBeExported() {
-        try (FailoverFixture fixture =
-                FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
+    void aServerWithErrantTransactionsCannotRejoinButTheTransactionsCanBeExported(ServerDistribution distribution) {
+        try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2))) {
             SandboxServer formerPrimary = fixture.primary();
             stopWrites(fixture);
             formerPrimary.kill();
@@ -161,7 +163,6 @@ class RejoinIT {
             awaitFenced(fixture, recovery, formerPrimary);
             fixture.operator().command("release-fence/" + formerPrimary.key().host() + "/" + formerPrimary.port());
             formerPrimary.execute(
-                    "SET GLOBAL super_read_only = 0",
                     "SET GLOBAL read_only = 0",
                     "CREATE DATABASE errant_db",
                     "CREATE TABLE errant_db.t (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(20), more JSON)",
@@ -174,8 +175,9 @@ class RejoinIT {
             JsonNode refusalResponse = fixture.operator().read(rejoinPath(formerPrimary));
             assertThat(refusalResponse.path("Code").asText()).isEqualTo("ERROR");
             assertThat(refusalResponse.path("Message").asText())
-                    .contains("has transactions that", "never had")
-                    .contains(formerPrimary.queryOne("SELECT @@server_uuid").orElseThrow())
+                    .contains(formerPrimary
+                            .queryOne(distribution.isMariaDb() ? "SELECT @@gtid_binlog_pos" : "SELECT @@server_uuid")
+                            .orElseThrow())
                     .contains("export-transactions");
             assertThat(formerPrimary.replication().source()).isEmpty();
             assertExportReplaysOnSuccessor(fixture, formerPrimary, promotedServer);
@@ -191,7 +193,14 @@ class RejoinIT {
                         .satisfies(server -> {
                             assertThat(server.path("instance").asText())
                                     .isEqualTo(formerPrimary.key().toString());
-                            assertThat(server.path("count").asInt()).isEqualTo(5);
+                            if (formerPrimary.distribution().isMariaDb()) {
+                                assertThat(server.toString())
+                                        .contains(formerPrimary
+                                                .queryOne("SELECT @@gtid_binlog_pos")
+                                                .orElseThrow());
+                            } else {
+                                assertThat(server.path("count").asInt()).isEqualTo(5);
+                            }
                         }));
         List<String> statements = new ArrayList<>();
         String path = "v2/instances/" + formerPrimary.key() + "/own-transactions?limit=2";
@@ -199,6 +208,7 @@ class RejoinIT {
         while (!path.isEmpty()) {
             JsonNode page = fixture.operator().read(path);
             assertThat(page.path("items")).as("%s", page).isNotEmpty();
+            assertThat(page.path("total").asInt()).isEqualTo(5);
             page.path("items").forEach(transaction -> {
                 // The "trouble" field is set if the transaction could not be exported.
                 assertThat(transaction.path("trouble").isNull()).isTrue();
@@ -209,6 +219,11 @@ class RejoinIT {
         }
         assertThat(pages).isEqualTo(3);
         promotedServer.execute(statements.toArray(String[]::new));
+        if (promotedServer.distribution().isMariaDb()) {
+            assertThat(promotedServer.queryOne("SELECT @@gtid_binlog_pos LIKE CONCAT('%-', @@server_id, '-%')"))
+                    .as("the successor logs the changes as its own")
+                    .contains("1");
+        }
         String contentsQuery = "SELECT GROUP_CONCAT(id, name, more) FROM errant_db.t";
         assertThat(promotedServer.queryOne(contentsQuery)).isPresent().isEqualTo(formerPrimary.queryOne(contentsQuery));
     }

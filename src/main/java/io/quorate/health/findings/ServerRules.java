@@ -22,7 +22,6 @@ import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -414,17 +413,12 @@ final class ServerRules {
                     server,
                     server.key() + " has " + (ErrantServers.isCountExact(errant) ? "" : "at least ")
                             + Plurals.of(count, "errant transaction", "errant transactions"),
-                    exportAction(server.key(), errant));
+                    Actions.command(
+                            Kind.EXPORT_TRANSACTIONS,
+                            "Export the transactions and review them before you repair or rebuild the server.",
+                            "export-transactions",
+                            server.key()));
         });
-    }
-
-    /** Quorate cannot export MariaDB's transactions. */
-    private static FindingAction exportAction(InstanceKey server, GtidSet errant) {
-        String purpose = " and review them before you repair or rebuild the server.";
-        return errant.fold(
-                mysql -> Actions.command(
-                        Kind.EXPORT_TRANSACTIONS, "Export the transactions" + purpose, "export-transactions", server),
-                mariaDb -> Actions.showServer("Read the transactions with mariadb-binlog" + purpose));
     }
 
     private List<DraftFinding> structureWarnings() {

@@ -6,10 +6,11 @@ import io.quorate.control.act.operations.plan.EquivalentCoordinates;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.query.LogQueries;
 import io.quorate.control.act.operations.query.ServerQueries;
+import io.quorate.control.act.operations.run.ErrantExport.ScriptPosition;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ final class NoServerQueries implements ServerQueries {
 
     @Override
     public CompletionStage<Checked<ScriptPage>> transactions(
-            InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount) {
+            InstanceKey key, GtidSet gtids, GtidSet elsewhere, Optional<ScriptPosition> from, int maxCount) {
         return refused();
     }
 

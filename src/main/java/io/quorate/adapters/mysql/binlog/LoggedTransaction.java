@@ -73,6 +73,11 @@ final class LoggedTransaction {
         return gtid;
     }
 
+    /** Whether a {@code BEGIN}, or MariaDB's GTID event in its place, has been read. */
+    boolean awaitsCommit() {
+        return awaitsCommit;
+    }
+
     Optional<XaPart> xaPart() {
         return xaPart;
     }

@@ -79,6 +79,20 @@ public final class RawEvent {
         return new RawEvent(event.array(), /* fileHasChecksums= */ false);
     }
 
+    /** For an event without a checksum: adds one if the other event has one. */
+    RawEvent withChecksumIfIn(RawEvent other) {
+        return other.hasChecksum ? checksummed(Arrays.copyOf(bytes, bytes.length + CHECKSUM_BYTES)) : this;
+    }
+
+    /** Sets the size, and writes the checksum to the last bytes. */
+    private static RawEvent checksummed(byte[] bytes) {
+        ByteBuffer event = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(SIZE_OFFSET, bytes.length);
+        CRC32 checksum = new CRC32();
+        checksum.update(bytes, 0, bytes.length - CHECKSUM_BYTES);
+        event.putInt(bytes.length - CHECKSUM_BYTES, (int) checksum.getValue());
+        return new RawEvent(bytes, /* fileHasChecksums= */ true);
+    }
+
     /** Whether the server made this event for the stream. Such an event is in no file. */
     public boolean isArtificial() {
         return hasFlag(ARTIFICIAL_FLAG);
@@ -204,12 +218,7 @@ public final class RawEvent {
                 .putInt(size)
                 .position(HEADER_BYTES)
                 .put(body);
-        if (needsChecksum) {
-            CRC32 checksum = new CRC32();
-            checksum.update(event.array(), 0, event.position());
-            event.putInt((int) checksum.getValue());
-        }
-        return new RawEvent(event.array(), needsChecksum);
+        return needsChecksum ? checksummed(event.array()) : new RawEvent(event.array(), /* fileHasChecksums= */ false);
     }
 
     void writeTo(OutputStream out) throws IOException {

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /**
  * The session settings that a logged statement ran with, from the status variables of its event. Source: MySQL,
- * {@code Query_event} in {@code statement_events.h}.
+ * {@code Query_event} in {@code statement_events.h}; MariaDB, {@code log_event.h}.
  */
 final class StatementContext {
 
@@ -28,22 +28,29 @@ final class StatementContext {
     private static final int EXPLICIT_DEFAULTS_FOR_TIMESTAMP = 16;
     private static final int DDL_XID = 17;
     private static final int DEFAULT_COLLATION_FOR_UTF8MB4 = 18;
+    private static final int MARIADB_MICROSECONDS = 128;
 
     private static final int AUTO_IS_NULL_FLAG = 1 << 14;
+    private static final int MARIADB_NO_CHECK_CONSTRAINTS_FLAG = 1 << 15;
+    private static final int MARIADB_EXPLICIT_DEFAULTS_FLAG = 1 << 24;
     private static final int NO_FOREIGN_KEY_CHECKS_FLAG = 1 << 26;
     private static final int RELAXED_UNIQUE_CHECKS_FLAG = 1 << 27;
     private static final long NO_BACKSLASH_ESCAPES_MODE = 1 << 20;
+    private static final int MARIADB_NO_PAD_OFFSET = 1024;
     private static final int TOO_MANY_SCHEMAS = 254;
     private static final int UTF8MB4_GENERAL_CI = 45;
 
     private final Map<String, Object> variables = new LinkedHashMap<>();
+    private final boolean isMariaDb;
     private final long seconds;
+    private String versionedVariables = "";
     private int microseconds;
     private boolean isClientUtf8;
     private boolean hasBackslashEscapes = true;
     private boolean usesInvoker;
 
-    StatementContext(QueryEvent query) {
+    StatementContext(QueryEvent query, boolean isMariaDb) {
+        this.isMariaDb = isMariaDb;
         seconds = query.event().timestamp().getEpochSecond();
         // The server omits these when they have their standard values, or are not used.
         variables.put("auto_increment_increment", 1);
@@ -65,6 +72,11 @@ final class StatementContext {
                 variables.put("sql_auto_is_null", (flags & AUTO_IS_NULL_FLAG) != 0);
                 variables.put("foreign_key_checks", (flags & NO_FOREIGN_KEY_CHECKS_FLAG) == 0);
                 variables.put("unique_checks", (flags & RELAXED_UNIQUE_CHECKS_FLAG) == 0);
+                if (isMariaDb) {
+                    variables.put("check_constraint_checks", (flags & MARIADB_NO_CHECK_CONSTRAINTS_FLAG) == 0);
+                    versionedVariables = " /*M!101000 , explicit_defaults_for_timestamp = "
+                            + ((flags & MARIADB_EXPLICIT_DEFAULTS_FLAG) != 0) + " */";
+                }
             }
             case SQL_MODE -> {
                 long mode = status.getLong();
@@ -77,8 +89,9 @@ final class StatementContext {
             }
             case CHARSET -> {
                 int client = readShort(status);
-                isClientUtf8 = isUtf8(client);
-                variables.put("character_set_client", isClientUtf8 ? client : UTF8MB4_GENERAL_CI);
+                isClientUtf8 = isUtf8(client) || (isMariaDb && isUtf8OnMariaDb(client));
+                // MariaDB does not accept the ID of every collation here.
+                variables.put("character_set_client", isClientUtf8 && !isMariaDb ? client : UTF8MB4_GENERAL_CI);
                 variables.put("collation_connection", readShort(status));
                 variables.put("collation_server", readShort(status));
             }
@@ -90,7 +103,8 @@ final class StatementContext {
             case SOURCE_DATA_WRITTEN -> status.getInt();
             case INVOKER -> usesInvoker = !(readName(status) + readName(status)).isEmpty();
             case UPDATED_SCHEMAS -> skipSchemas(status);
-            case MICROSECONDS -> microseconds = readShort(status) | (status.get() & 0xff) << Short.SIZE;
+            case MICROSECONDS, MARIADB_MICROSECONDS ->
+                microseconds = readShort(status) | (status.get() & 0xff) << Short.SIZE;
             case EXPLICIT_DEFAULTS_FOR_TIMESTAMP -> variables.put("explicit_defaults_for_timestamp", status.get() != 0);
             case DEFAULT_COLLATION_FOR_UTF8MB4 -> variables.put("default_collation_for_utf8mb4", readShort(status));
             // The later variables do not affect rows. A replica also stops at the first code that it does not know.
@@ -123,6 +137,13 @@ final class StatementContext {
         };
     }
 
+    /** The language collations, those without padding, and those of UCA 14. */
+    private static boolean isUtf8OnMariaDb(int collation) {
+        return (collation >= 576 && collation <= 610)
+                || (collation > MARIADB_NO_PAD_OFFSET && isUtf8(collation - MARIADB_NO_PAD_OFFSET))
+                || (collation >= 2048 && collation < 2560);
+    }
+
     boolean isClientUtf8() {
         return isClientUtf8;
     }
@@ -139,7 +160,7 @@ final class StatementContext {
     String setVariables() {
         return variables.entrySet().stream()
                 .map(variable -> variable.getKey() + " = " + variable.getValue())
-                .collect(Collectors.joining(", ", "SET SESSION ", ""));
+                .collect(Collectors.joining(", ", "SET SESSION ", versionedVariables));
     }
 
     String setTimestamp() {

@@ -2,7 +2,7 @@ package io.quorate.adapters.mysql.binlog;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.TransactionScript;
-import io.quorate.model.gtid.Gtid;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,8 @@ final class TransactionScriptBuilder {
     private static final int ROW_FLAGS_OFFSET = 6;
     private static final int STATEMENT_END_FLAG = 1;
 
-    private final Gtid gtid;
+    private final boolean isMariaDb;
+    private final String formatDescription;
     private final LoggedTransaction transaction;
     private final Instant timestamp;
     private final BinlogCoordinates coordinates;
@@ -38,11 +39,15 @@ final class TransactionScriptBuilder {
     private boolean hasEnded;
     private long sizeInBytes;
 
-    TransactionScriptBuilder(RawEvent gtidEvent, BinlogCoordinates coordinates) {
-        this.gtid = GtidEvents.mySql(gtidEvent);
+    TransactionScriptBuilder(RawEvent gtidEvent, BinlogCoordinates coordinates, String formatDescription) {
+        this.isMariaDb = gtidEvent.type() == EventType.MARIADB_GTID;
+        this.formatDescription = formatDescription;
         this.transaction = LoggedTransaction.startedBy(gtidEvent).orElseThrow();
         this.timestamp = gtidEvent.timestamp();
         this.coordinates = coordinates;
+        if (transaction.awaitsCommit()) {
+            begin();
+        }
     }
 
     long sizeInBytes() {
@@ -54,27 +59,35 @@ final class TransactionScriptBuilder {
             fail("the end of the transaction was not read from the binary log");
         }
         return new TransactionScript(
-                gtid, timestamp, coordinates, failure.isPresent() ? List.of() : statements, failure);
+                transaction.gtid(), timestamp, coordinates, failure.isPresent() ? List.of() : statements, failure);
     }
 
     /** @return whether this event ends the transaction */
-    boolean accept(RawEvent event, String formatDescription) {
-        sizeInBytes += event.size();
-        if (sizeInBytes > MAX_BYTES) {
-            fail("the transaction is larger than " + (MAX_BYTES >> 20) + " MB");
-        }
+    boolean accept(RawEvent event) {
+        addSize(event.size());
         if (event.isCorrupt()) {
             fail("an event of the transaction is corrupt");
             return false;
         }
-        convert(event, formatDescription);
+        convert(event);
         hasEnded = transaction.accept(event);
         return hasEnded;
     }
 
-    private void convert(RawEvent event, String formatDescription) {
+    private void addSize(int bytes) {
+        sizeInBytes += bytes;
+        if (sizeInBytes > MAX_BYTES) {
+            fail("the transaction is larger than " + (MAX_BYTES >> 20) + " MB");
+        }
+    }
+
+    private void convert(RawEvent event) {
         switch (event.type()) {
-            case EventType.QUERY -> convertQuery(new QueryEvent(event), formatDescription);
+            case EventType.QUERY -> convertQuery(new QueryEvent(event));
+            case EventType.MARIADB_COMPRESSED_QUERY,
+                    EventType.MARIADB_COMPRESSED_WRITE_ROWS,
+                    EventType.MARIADB_COMPRESSED_UPDATE_ROWS,
+                    EventType.MARIADB_COMPRESSED_DELETE_ROWS -> convertCompressed(event);
             case EventType.XID -> statements.add("COMMIT");
             case EventType.TABLE_MAP -> {
                 comments.add(toSingleLine(readTableName(event.body())));
@@ -84,9 +97,9 @@ final class TransactionScriptBuilder {
             case EventType.UPDATE_ROWS, EventType.UPDATE_ROWS_V1, EventType.PARTIAL_UPDATE_ROWS ->
                 addRowsEvent(event, "rows changed");
             case EventType.DELETE_ROWS, EventType.DELETE_ROWS_V1 -> addRowsEvent(event, "rows deleted");
-            case EventType.ROWS_QUERY -> {
-                ByteBuffer body = event.body();
-                body.get();
+            case EventType.ROWS_QUERY, EventType.MARIADB_ANNOTATE_ROWS -> {
+                // MySQL's event starts with a length, which is too short to be of use.
+                ByteBuffer body = event.body().position(isMariaDb ? 0 : 1);
                 comments.add("original statement: " + toSingleLine(RawEvent.readLossyText(body, body.remaining())));
             }
             case EventType.INT_VARIABLE -> {
@@ -157,14 +170,30 @@ final class TransactionScriptBuilder {
         return text.replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
     }
 
-    private void convertQuery(QueryEvent query, String formatDescription) {
+    /** Row events must be preceded by the format description. After that event MySQL expects a GTID, and is told to generate one. */
+    private void begin() {
+        statements.add("BINLOG '\n" + formatDescription + "\n'");
+        if (!isMariaDb) {
+            statements.add("SET SESSION GTID_NEXT = 'AUTOMATIC'");
+        }
+        statements.add("BEGIN");
+    }
+
+    /** A {@code BINLOG} statement accepts no compressed event. */
+    private void convertCompressed(RawEvent event) {
+        try {
+            RawEvent original = CompressedEvents.ofMariaDb(event).withChecksumIfIn(event);
+            addSize(original.size() - event.size());
+            convert(original);
+        } catch (IOException | IrreversibleException e) {
+            fail("a compressed event cannot be read: " + e.getMessage());
+        }
+    }
+
+    private void convertQuery(QueryEvent query) {
         String prefix = query.prefix();
         if (prefix.equals("BEGIN")) {
-            // Row events must be preceded by the format description. After that event the server expects a GTID, so
-            // tell it to generate one.
-            statements.add("BINLOG '\n" + formatDescription + "\n'");
-            statements.add("SET SESSION GTID_NEXT = 'AUTOMATIC'");
-            statements.add("BEGIN");
+            begin();
         } else if (prefix.equals("COMMIT") || prefix.equals("ROLLBACK")) {
             statements.add(prefix);
         } else if (prefix.startsWith("XA ")) {
@@ -185,7 +214,7 @@ final class TransactionScriptBuilder {
     }
 
     private void convertStatement(QueryEvent query, String schema, String text) {
-        StatementContext context = new StatementContext(query);
+        StatementContext context = new StatementContext(query, isMariaDb);
         Optional<String> statement = ClientSyntax.forScript(text, context.hasBackslashEscapes());
         if (!context.isClientUtf8() && text.chars().anyMatch(c -> c > Byte.MAX_VALUE)) {
             fail("a statement is in a character set other than UTF-8");

@@ -2,8 +2,6 @@ package io.quorate.adapters.mysql.binlog;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.TransactionScript;
-import io.quorate.model.gtid.Gtid;
-import io.quorate.model.gtid.OracleGtidSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +15,7 @@ public final class TransactionScriptCollector {
 
     private final int maxTransactions;
     private final List<TransactionScript> scripts = new ArrayList<>();
-    private OracleGtidSet remainingGtids;
+    private final ExportSelection selection;
     private String file;
     private String formatDescription = "";
     private long bytesRead;
@@ -25,12 +23,11 @@ public final class TransactionScriptCollector {
     private Optional<BinlogCoordinates> nextPageStart = Optional.empty();
 
     /**
-     * @param wantedGtids the GTIDs of the transactions to collect
      * @param file the binary log file in which the stream starts
      * @param maxTransactions the maximum number of transactions in a page
      */
-    public TransactionScriptCollector(OracleGtidSet wantedGtids, String file, int maxTransactions) {
-        this.remainingGtids = wantedGtids;
+    public TransactionScriptCollector(ExportSelection selection, String file, int maxTransactions) {
+        this.selection = selection;
         this.file = file;
         this.maxTransactions = maxTransactions;
     }
@@ -54,13 +51,13 @@ public final class TransactionScriptCollector {
                 finishCurrent();
                 formatDescription = event.toBase64();
             }
-            case EventType.GTID, EventType.TAGGED_GTID -> {
+            case EventType.GTID, EventType.TAGGED_GTID, EventType.MARIADB_GTID -> {
                 return beginTransaction(event);
             }
             case EventType.ANONYMOUS_GTID -> finishCurrent();
             default -> {
                 TransactionScriptBuilder currentBuilder = builder;
-                if (currentBuilder != null && currentBuilder.accept(event, formatDescription)) {
+                if (currentBuilder != null && currentBuilder.accept(event)) {
                     finish(currentBuilder);
                 }
             }
@@ -70,17 +67,20 @@ public final class TransactionScriptCollector {
 
     private boolean beginTransaction(RawEvent event) {
         finishCurrent();
-        if (remainingGtids.isEmpty()) {
+        if (selection.isSatisfied()) {
             return false;
+        }
+        if (selection
+                .wantedOf(LoggedTransaction.startedBy(event).orElseThrow().gtid())
+                .isEmpty()) {
+            return true;
         }
         if (scripts.size() >= maxTransactions || bytesRead > PAGE_BYTES) {
             nextPageStart = Optional.of(BinlogCoordinates.binary(file, event.startPosition()));
             return false;
         }
-        Gtid gtid = GtidEvents.mySql(event);
-        if (remainingGtids.contains(gtid)) {
-            builder = new TransactionScriptBuilder(event, BinlogCoordinates.binary(file, event.startPosition()));
-        }
+        builder = new TransactionScriptBuilder(
+                event, BinlogCoordinates.binary(file, event.startPosition()), formatDescription);
         return true;
     }
 
@@ -95,7 +95,7 @@ public final class TransactionScriptCollector {
         TransactionScript script = completedBuilder.build();
         scripts.add(script);
         bytesRead += completedBuilder.sizeInBytes();
-        remainingGtids = remainingGtids.subtract(OracleGtidSet.of(script.gtid()));
+        selection.markSaved(script.gtid());
         builder = null;
     }
 }

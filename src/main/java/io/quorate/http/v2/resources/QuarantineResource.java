@@ -6,6 +6,7 @@ import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.consensus.statemachine.Discards;
 import io.quorate.control.act.operations.query.ServerQueries.ScriptPage;
+import io.quorate.control.act.operations.run.ErrantExport.ScriptPosition;
 import io.quorate.control.observe.readmodel.QuarantinedServer;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -13,10 +14,6 @@ import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Discard;
-import io.quorate.model.Instance;
-import io.quorate.model.Member;
-import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.api.v2.DiscardDocument;
@@ -28,9 +25,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Lists the servers that came back with errant transactions after a recovery, exports those transactions, and lists the discarded ones. */
 final class QuarantineResource {
+
+    private static final Pattern POSITION = Pattern.compile("(.+):(\\d{1,10}):(\\d{1,18})");
 
     private final FleetLookup fleet;
     private final Ports ports;
@@ -85,52 +86,32 @@ final class QuarantineResource {
 
     private CompletionStage<Reply> exportErrantTransactions(Call call) {
         int limit = Paging.limit(call);
-        Optional<BinlogCoordinates> from = Paging.cursor(call, QuarantineResource::parseCoordinates);
+        Optional<ScriptPosition> from = Paging.cursor(call, QuarantineResource::parsePosition);
         return fleet.of(call).instance(call.path("instance")).thenCompose(knownServer -> {
-            OracleGtidSet errantGtids = errantGtids(knownServer.member());
-            return errantGtids.isEmpty()
+            OwnTransactions own = OwnTransactions.of(knownServer.member(), fleet.view());
+            return own.gtids().isEmpty()
                     ? CompletableFuture.completedFuture(Paging.pageOf(call, List.of(), 0, Optional.empty()))
                     : ports.operations()
                             .queries()
-                            .transactions(knownServer.member().key(), errantGtids, from, limit)
+                            .transactions(knownServer.member().key(), own.gtids(), own.elsewhere(), from, limit)
                             .thenApply(Rejected::unwrap)
-                            .thenApply(scriptPage -> reply(call, scriptPage, errantGtids.count()));
+                            .thenApply(scriptPage -> reply(call, scriptPage));
         });
     }
 
-    private static Reply reply(Call call, ScriptPage scriptPage, long total) {
+    private static Reply reply(Call call, ScriptPage scriptPage) {
         return Paging.pageOf(
                 call,
                 scriptPage.scripts().stream().map(ErrantTransactionDocument::of).toList(),
-                total,
-                scriptPage.next().map(BinlogCoordinates::toString));
+                scriptPage.total(),
+                scriptPage.next().map(next -> next.coordinates() + ":" + next.total()));
     }
 
-    /**
-     * Returns the errant transactions to export. For a quarantined server, these are the transactions that its
-     * successor lacks. For any other server, they are the transactions that its source lacks.
-     */
-    private OracleGtidSet errantGtids(Member member) {
-        return QuarantinedServer.of(fleet.view()).stream()
-                .filter(server -> server.key().equals(member.key()))
-                .map(QuarantinedServer::errantGtids)
-                .findFirst()
-                .or(() -> member.instance().map(Instance::gtid).flatMap(gtid -> gtid.errant()))
-                .map(QuarantineResource::requireOracleGtidSet)
-                .orElseGet(OracleGtidSet::empty);
-    }
-
-    private static OracleGtidSet requireOracleGtidSet(GtidSet set) {
-        return set.fold(oracle -> oracle, mariaDb -> {
-            throw new Rejected(REFUSED, "Extracting transactions is not supported on MariaDB; use mysqlbinlog");
-        });
-    }
-
-    private static Optional<BinlogCoordinates> parseCoordinates(String text) {
-        int colon = text.lastIndexOf(':');
-        return colon > 0 && text.substring(colon + 1).matches("\\d{1,10}")
-                ? Optional.of(
-                        BinlogCoordinates.binary(text.substring(0, colon), Long.parseLong(text.substring(colon + 1))))
-                : Optional.empty();
+    private static Optional<ScriptPosition> parsePosition(String text) {
+        return Optional.of(POSITION.matcher(text))
+                .filter(Matcher::matches)
+                .map(match -> new ScriptPosition(
+                        BinlogCoordinates.binary(match.group(1), Long.parseLong(match.group(2))),
+                        Long.parseLong(match.group(3))));
     }
 }

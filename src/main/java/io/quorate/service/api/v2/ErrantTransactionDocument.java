@@ -24,7 +24,7 @@ public record ErrantTransactionDocument(
 
     public static ErrantTransactionDocument of(TransactionScript script) {
         return new ErrantTransactionDocument(
-                script.gtid().toString(),
+                script.gtid().toLine(),
                 // The binary log has wall-clock times. Documents hold instants of the node's own clock, which are
                 // converted back to wall-clock time when the JSON is written.
                 WallTime.toNodeTime(script.committedAt()),

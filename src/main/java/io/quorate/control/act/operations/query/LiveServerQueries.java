@@ -3,6 +3,7 @@ package io.quorate.control.act.operations.query;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.binlog.ExportSelection;
 import io.quorate.adapters.mysql.binlog.TransactionScriptCollector;
 import io.quorate.adapters.mysql.jdbc.Statements;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -14,6 +15,7 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.gtid.LocateErrantGtids;
 import io.quorate.control.act.operations.run.ErrantExport;
+import io.quorate.control.act.operations.run.ErrantExport.ScriptPosition;
 import io.quorate.control.act.operations.run.OperationServices;
 import io.quorate.control.act.operations.run.TopologyProbe;
 import io.quorate.model.BinlogCoordinates;
@@ -22,7 +24,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,35 +84,33 @@ public final class LiveServerQueries implements ServerQueries {
 
     @Override
     public CompletionStage<Checked<ScriptPage>> transactions(
-            InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount) {
+            InstanceKey key, GtidSet gtids, GtidSet elsewhere, Optional<ScriptPosition> from, int maxCount) {
         ServerConnections connections = new ServerConnections(services.gateways());
         return CompletableFuture.supplyAsync(
-                        () -> {
-                            BinaryLogs logs = connections.to(key).binaryLogs();
-                            return from.map(Checked::of)
-                                    .orElseGet(() -> findStart(logs, key, gtids))
-                                    .then(start -> readTransactions(logs, key, gtids, start, maxCount));
-                        },
+                        () -> readPage(connections.to(key).binaryLogs(), key, gtids, elsewhere, from, maxCount),
                         executor)
                 .whenComplete((result, failure) -> connections.close());
     }
 
-    private static Checked<BinlogCoordinates> findStart(BinaryLogs logs, InstanceKey key, OracleGtidSet gtids) {
-        return findFilesContaining(logs, key, gtids)
-                .then(files -> files.isEmpty()
-                        ? Checked.refused(
-                                RefusalCode.PURGED,
-                                "the binary logs of " + key + " no longer contain " + gtids.toLine())
-                        : Checked.of(BinlogCoordinates.binary(files.get(0), 4)));
-    }
-
-    private static Checked<ScriptPage> readTransactions(
-            BinaryLogs logs, InstanceKey key, OracleGtidSet gtids, BinlogCoordinates from, int maxCount) {
-        TransactionScriptCollector collector = new TransactionScriptCollector(gtids, from.file(), maxCount);
+    private static Checked<ScriptPage> readPage(
+            BinaryLogs logs,
+            InstanceKey key,
+            GtidSet gtids,
+            GtidSet elsewhere,
+            Optional<ScriptPosition> from,
+            int maxCount) {
         try {
-            logs.replay(from, collector::accept);
-            return Checked.of(new ScriptPage(collector.scripts(), collector.nextPageStart()));
-        } catch (ServerException e) {
+            ScriptPosition start = from.isPresent() ? from.get() : new ErrantExport(key, logs).locate(gtids, elsewhere);
+            TransactionScriptCollector collector = new TransactionScriptCollector(
+                    ExportSelection.of(gtids, elsewhere), start.coordinates().file(), maxCount);
+            logs.replay(start.coordinates(), collector::accept);
+            if (from.isEmpty() && collector.scripts().isEmpty()) {
+                return Checked.refused(
+                        RefusalCode.PURGED, "the binary logs of " + key + " no longer contain " + gtids.toLine());
+            }
+            Optional<ScriptPosition> next = collector.nextPageStart().map(at -> new ScriptPosition(at, start.total()));
+            return Checked.of(new ScriptPage(collector.scripts(), start.total(), next));
+        } catch (ServerException | IOException e) {
             return Checked.refused(
                     RefusalCode.UNREACHABLE,
                     "The binary logs of " + key + " cannot be read over the replication protocol: " + e.getMessage());

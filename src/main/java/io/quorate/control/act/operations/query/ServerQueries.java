@@ -1,11 +1,12 @@
 package io.quorate.control.act.operations.query;
 
 import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.run.ErrantExport.ScriptPosition;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TransactionScript;
-import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,18 +27,19 @@ public interface ServerQueries {
     /**
      * Reads one page of transactions from the server's binary log, as scripts that another server can execute.
      *
+     * @param elsewhere on MariaDB, the GTIDs after which the wanted transactions start
      * @param from the {@code next} value of the previous page; empty for the first page
      * @param maxCount the page size
      */
     CompletionStage<Checked<ScriptPage>> transactions(
-            InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount);
+            InstanceKey key, GtidSet gtids, GtidSet elsewhere, Optional<ScriptPosition> from, int maxCount);
 
     /**
      * One page of transactions.
      *
      * @param next the start of the next page; empty on the last page
      */
-    record ScriptPage(List<TransactionScript> scripts, Optional<BinlogCoordinates> next) {}
+    record ScriptPage(List<TransactionScript> scripts, long total, Optional<ScriptPosition> next) {}
 
     /**
      * Returns statements that stop the running replication threads, execute the given statement and restart the

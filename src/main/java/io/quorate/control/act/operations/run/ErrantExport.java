@@ -4,13 +4,16 @@ import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.BinlogEvent;
 import io.quorate.adapters.mysql.binlog.BinlogCopy;
+import io.quorate.adapters.mysql.binlog.ExportSelection;
 import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.binlog.XaPairs;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.gtid.GtidLogLocator;
+import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -117,8 +121,8 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs, Optional<BinlogC
         String first = files.get(0).name();
         GtidSet purged = previousGtids(first);
         // On MySQL, later files also name transactions that were never logged, such as those of SET gtid_purged.
-        ExportSelection named =
-                new ExportSelection.MySql(previousGtids(last.name()).fold(set -> set, state -> OracleGtidSet.empty()));
+        ExportSelection named = ExportSelection.of(
+                previousGtids(last.name()).<GtidSet>fold(set -> set, state -> OracleGtidSet.empty()), purged);
         try (ExportFile file = new ExportFile(directory, server)) {
             BinlogCopy copy = BinlogCopy.ofEverything(file.channel(), Map.of(), named::markSaved);
             fill(copy, first, () -> false);
@@ -133,6 +137,32 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs, Optional<BinlogC
                     purged.union(named.missing(purged)).union(copy.damaged()));
         }
     }
+
+    /** Where the wanted transactions start, and their number. Each missing MariaDB GTID counts once, though it may stand for more. */
+    public ScriptPosition locate(GtidSet wanted, GtidSet elsewhere) throws IOException, ServerException {
+        ExportSelection selection = ExportSelection.of(wanted, elsewhere);
+        String first = firstFileNeeded(listFiles(), wanted, selection);
+        BinlogCoordinates from = BinlogCoordinates.binary(first, BinlogCopy.FIRST_EVENT_POSITION);
+        if (wanted instanceof OracleGtidSet) {
+            return new ScriptPosition(from, wanted.count());
+        }
+        AtomicLong count = new AtomicLong();
+        read(first, event -> {
+            event.mariaDbGtid()
+                    .map(gtid -> selection.wantedOf(MariaDbGtidSet.of(List.of(gtid))))
+                    .filter(gtid -> !gtid.isEmpty())
+                    .ifPresent(gtid -> {
+                        selection.markSaved(gtid);
+                        count.incrementAndGet();
+                    });
+            return true;
+        });
+        return new ScriptPosition(
+                from, count.get() + ErrantServers.minimumCount(selection.missing(previousGtids(first))));
+    }
+
+    /** @param total the number of transactions on all pages, with those that the binary logs lack */
+    public record ScriptPosition(BinlogCoordinates coordinates, long total) {}
 
     /** The binary log files that contain any of the transactions, oldest first. */
     public List<String> filesContaining(OracleGtidSet gtids) throws ServerException {

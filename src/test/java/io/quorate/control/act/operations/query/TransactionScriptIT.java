@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.binlog.ExportSelection;
 import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.binlog.TransactionScriptCollector;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -163,7 +164,8 @@ class TransactionScriptIT {
     }
 
     private List<TransactionScript> convert(List<RawEvent> stream) {
-        TransactionScriptCollector collector = new TransactionScriptCollector(gtids, "binlog.000001", 10);
+        TransactionScriptCollector collector =
+                new TransactionScriptCollector(ExportSelection.of(gtids, OracleGtidSet.empty()), "binlog.000001", 10);
         stream.forEach(collector::accept);
         return collector.scripts();
     }

@@ -50,20 +50,20 @@ public final class RejoinChecks {
                     key + " has commits that still wait for semi-sync replicas on " + successor.key() + ": " + errant,
                     "try again once these commits have completed"));
         }
+        String remedy = "keep it read-only, and save them: quorate-client export-transactions " + ShellWord.of(key)
+                + " prints them as SQL; apply the ones you need to the primary. Then "
+                + rebuildAdvice(pair.rejoiningServer(), successor);
         if (pair.positioning() == Positioning.MARIADB_GTID) {
             return Optional.of(new Refusal(
                     RefusalCode.ERRANT_TRANSACTIONS,
                     key + " has executed up to " + errant + ", and the binary log of "
                             + pair.successor().key() + " does not show that it has these transactions too",
-                    "keep it read-only, and compare their binary logs (mariadb-binlog). Then "
-                            + rebuildAdvice(pair.rejoiningServer(), successor)));
+                    remedy));
         }
         return Optional.of(new Refusal(
                 RefusalCode.ERRANT_TRANSACTIONS,
                 key + " has transactions that " + pair.successor().key() + " never had: " + errant,
-                "keep it read-only, and save them: quorate-client export-transactions " + ShellWord.of(key)
-                        + " prints them as SQL; apply the ones you need to the primary. Then "
-                        + rebuildAdvice(pair.rejoiningServer(), successor)));
+                remedy));
     }
 
     /** MySQL sends a commit to the replicas before it adds the commit to {@code gtid_executed}. */

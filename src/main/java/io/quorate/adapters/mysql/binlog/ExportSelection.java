@@ -1,4 +1,4 @@
-package io.quorate.control.act.operations.run;
+package io.quorate.adapters.mysql.binlog;
 
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtid;
@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Decides which transactions an export needs, and tracks those that it still lacks. Not thread-safe. */
-sealed interface ExportSelection {
+public sealed interface ExportSelection {
 
     static ExportSelection of(GtidSet wanted, GtidSet elsewhere) {
         return wanted.fold(
@@ -96,7 +96,7 @@ sealed interface ExportSelection {
         }
 
         /** Call once the binary logs have been read to their end. Purged transactions still count as missing. */
-        void dropUnloggedOf(long serverId) {
+        public void dropUnloggedOf(long serverId) {
             unsaved.removeIf(gtid -> gtid.server() == serverId);
         }
 
