@@ -161,6 +161,13 @@ final class ReplicaReconnect {
                 && !isUnfinished
                 && replica().clients().findBlockage(/* hasBacklog= */ true).equals(Optional.of(Blockage.STOP_PENDING));
         Optional<ReplicationChannel> channelBefore = readChannel();
+        if (interruptedIntent.isPresent()
+                && (channelBefore.isEmpty() || !isUnfinished)
+                && isOfAnotherChannel(interruptedIntent.get())) {
+            ownsTag = false;
+            isUnfinished = false;
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
         if (interruptedIntent.isPresent()) {
             // Another leader may have lowered the timeout while this reconnect was unfinished.
             replica()
@@ -239,6 +246,13 @@ final class ReplicaReconnect {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         return startIoThread();
+    }
+
+    /** An outdated probe can name a former source. The intent then stays, for a reconnect to the source that it names. */
+    private boolean isOfAnotherChannel(ReconnectIntent intent) throws ServerException {
+        return !intent.source().equals(source())
+                && replica().readStatus().channels().stream()
+                        .anyMatch(current -> current.source().equals(intent.source()));
     }
 
     /**
