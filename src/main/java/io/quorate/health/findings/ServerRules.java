@@ -6,6 +6,7 @@ import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.diagnose.analysis.StructureWarning;
 import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.model.CommitStall;
+import io.quorate.model.DataErrors;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -382,7 +383,11 @@ final class ServerRules {
         Optional<ReplicationError> error = Stream.of(channel.sqlError(), channel.ioError())
                 .filter(ReplicationError::isPresent)
                 .findFirst();
-        String message = error.map(found -> "Replication on " + key + " fails with error " + found.number())
+        // The SQL thread's message is a summary that names the table, and has no row values.
+        String detail = channel.sqlError().message().isEmpty()
+                ? ""
+                : ": " + channel.sqlError().message();
+        String message = error.map(found -> "Replication on " + key + " fails with error " + found.number() + detail)
                 .orElse("Replica " + key + " is not replicating");
         FindingAction action = error.map(found -> found.isAccessDenied()
                         ? Actions.command(
@@ -390,7 +395,12 @@ final class ServerRules {
                                 "The source denies the replica's account. Once Quorate's configuration has the current replication password, start replication, which tries that password.",
                                 "start-replica",
                                 key)
-                        : Actions.showServer("Fix the cause of the replica's error, then start replication."))
+                        : Actions.showServer(
+                                server.instance()
+                                                .flatMap(DataErrors::reportedBy)
+                                                .isPresent()
+                                        ? "The replica's data differs from its source's. Correct it on the replica with sql_log_bin = 0 and start replication, or rebuild the replica. Skipping the transaction leaves the difference."
+                                        : "Fix the cause of the replica's error, then start replication."))
                 .orElseGet(() -> Actions.startReplica(key));
         return facts.finding(FindingCode.REPLICATION_STOPPED, server, message, action);
     }

@@ -171,6 +171,13 @@ class ClusterFindingsTest {
     }
 
     @Test
+    void aStoppedApplierIsReportedWithTheSummaryOfItsError() {
+        fleet.observe("db1\n+ db2\n+ db3 sql-error=1032");
+
+        assertThat(finding("replication_stopped").message()).contains("the applier stopped with error 1032");
+    }
+
+    @Test
     void aProblemWithoutARecordedStartBeginsWhenItIsFirstSeen() {
         String stopped = "db1\n+ db2\n+ db3 stopped";
         fleet.observe(stopped);
