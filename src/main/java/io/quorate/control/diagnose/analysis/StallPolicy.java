@@ -17,8 +17,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.health.SemiSyncVerdict.Protection;
-import io.quorate.model.health.ServerVerdict;
-import io.quorate.model.health.Use;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -144,8 +142,8 @@ public record StallPolicy(Kind kind, Duration delay) {
     }
 
     /**
-     * The successor is chosen only after the replicas have been stopped, so any of them may be promoted. A server that the
-     * failover has not reached does not follow it, even if no probe of that server has failed yet.
+     * The successor is chosen only after the replicas have been stopped, so any of them may be promoted, an unfit one as a last
+     * resort. A server that the failover has not reached does not follow it, even if no probe of that server has failed yet.
      */
     private static boolean canEverySuccessorCommit(
             Topology topology, InstanceKey key, DurabilityPolicy policy, Predicate<Member> canBeStopped) {
@@ -155,7 +153,6 @@ public record StallPolicy(Kind kind, Duration delay) {
                 .map(Member::key)
                 .collect(Collectors.toSet());
         return topology.replicasOf(key).stream()
-                .filter(replica -> ServerVerdict.of(replica, topology).allows(Use.FAILOVER))
                 .flatMap(replica -> replica.instance().stream())
                 .allMatch(
                         successor -> SemiSyncVerdict.afterFailover(topology, primary, successor, policy, absentReplicas)
