@@ -1,7 +1,7 @@
 package io.quorate.app.command;
 
-import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.Accounts;
+import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.app.settings.Features;
 import io.quorate.app.settings.MySqlSettingsMapper;
 import io.quorate.config.Configuration;
@@ -110,10 +110,15 @@ public final class RotatePasswordCommand implements Callable<Integer> {
                 allowsPause,
                 ignoresUnknownReplicas);
         PasswordRotation rotation = new PasswordRotation(
-                files, new RunningNodes(folder, environment), options, spec.commandLine().getOut());
+                files,
+                new RunningNodes(folder, environment),
+                options,
+                spec.commandLine().getOut());
         MySqlSettings settings = MySqlSettingsMapper.settings(config);
         Accounts.Account administrator = admin.account(environment, terminal);
-        return (cancels ? rotation.cancel(settings, administrator) : rotation.run(settings, administrator, this::confirm))
+        return (cancels
+                        ? rotation.cancel(settings, administrator)
+                        : rotation.run(settings, administrator, this::confirm))
                 .exitCode;
     }
 

@@ -48,12 +48,15 @@ final class PasswordFindings {
                 .flatMap(PasswordFindings::stalePasswords)
                 .map(StalePasswords::usersWithTwo)
                 .filter(users -> !users.isEmpty())
-                .ifPresent(users -> findings.add(facts.finding(
-                        FindingCode.PASSWORD_ROTATION_UNFINISHED,
-                        "A password rotation is unfinished: the primary accepts two passwords for " + String.join(" and ", users),
-                        Actions.instruction(
-                                Kind.NONE,
-                                "Run quorate rotate-password again to complete it, or add --cancel. If you added the password yourself, remove the one that is not in use."))));
+                .ifPresent(
+                        users -> findings.add(
+                                facts.finding(
+                                        FindingCode.PASSWORD_ROTATION_UNFINISHED,
+                                        "A password rotation is unfinished: the primary accepts two passwords for "
+                                                + String.join(" and ", users),
+                                        Actions.instruction(
+                                                Kind.NONE,
+                                                "Run quorate rotate-password again to complete it, or add --cancel. If you added the password yourself, remove the one that is not in use."))));
         return findings;
     }
 

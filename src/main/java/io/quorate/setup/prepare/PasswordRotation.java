@@ -1,7 +1,5 @@
 package io.quorate.setup.prepare;
 
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.sql.CallDeadline;
@@ -21,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * One run of {@code quorate rotate-password}. Each run reads how far the rotation has come, and goes as far as it can.
@@ -211,7 +211,8 @@ public final class PasswordRotation {
                 .toList());
         if (!survey.downServers().isEmpty()) {
             print("Every server that is up accepts only " + wanted() + ". Run the same command again when "
-                    + names(survey.downServers()) + " can be reached. If a server is retired, remove it with quorate-client forget first.");
+                    + names(survey.downServers())
+                    + " can be reached. If a server is retired, remove it with quorate-client forget first.");
             return Outcome.INCOMPLETE;
         }
         print("Every server accepts only " + wanted() + ". The " + work() + " is complete.");

@@ -1,8 +1,8 @@
 package io.quorate.setup.prepare;
 
-import io.quorate.model.Secret;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
 import io.quorate.setup.MySqlAccount;
 import io.quorate.setup.RotationFiles;
 import io.quorate.setup.RunningNodes;
@@ -55,7 +55,8 @@ final class RotationSurvey {
             obstacles.add("The nodes know no server that has the account " + configured.user()
                     + "; discover the clusters first");
         }
-        List<Secret> added = Stream.concat(files.pendingPassword().stream(), wantedPassword().stream()).toList();
+        List<Secret> added = Stream.concat(files.pendingPassword().stream(), wantedPassword().stream())
+                .toList();
         for (ServerAccount server : fleet) {
             boolean locksOutNodes = files.account() == MySqlAccount.MONITORING
                     && !mustNodesSwitch()
@@ -71,9 +72,11 @@ final class RotationSurvey {
             server.channels().stream()
                     .filter(channel -> channel.source().isPresent()
                             && sourceOf(fleet, server, channel).isEmpty())
-                    .forEach(channel -> obstacles.add(server.key() + " replicates from "
-                            + channel.source().orElseThrow()
-                            + ", which is down or unknown to the nodes; start or discover it, or relocate the replica"));
+                    .forEach(
+                            channel -> obstacles.add(
+                                    server.key() + " replicates from "
+                                            + channel.source().orElseThrow()
+                                            + ", which is down or unknown to the nodes; start or discover it, or relocate the replica"));
         }
         Delay.throwIfAny(obstacles);
         return fleet;

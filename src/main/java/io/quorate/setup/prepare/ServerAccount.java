@@ -135,8 +135,7 @@ record ServerAccount(
                 obstacles.add(
                         subject
                                 + " must use only caching_sha2_password or mysql_native_password, with the default hash format");
-            } else if (account.hashes().size() > 1
-                    && added.stream().noneMatch(newest(account)::matches)) {
+            } else if (account.hashes().size() > 1 && added.stream().noneMatch(newest(account)::matches)) {
                 obstacles.add(subject
                         + " has a second password that this command did not add. Remove the one that is not in use"
                         + (version.isMariaDb()

@@ -1,9 +1,5 @@
 package io.quorate.app.workload;
 
-import io.quorate.model.InstanceKey;
-import org.junit.jupiter.api.Test;
-import java.util.regex.Pattern;
-import java.util.EnumMap;
 import static io.quorate.app.workload.InitializedCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +11,7 @@ import io.quorate.client.Finding;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.model.InstanceKey;
 import io.quorate.setup.MySqlAccount;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,15 +25,18 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -220,7 +220,8 @@ class PasswordRotationIT {
         for (MySqlAccount account : MySqlAccount.values()) {
             old.put(account, password(account));
             await().atMost(TIMEOUT)
-                    .until(() -> rotate(account, "--yes") == 3 && !password(account).equals(old.get(account)));
+                    .until(() ->
+                            rotate(account, "--yes") == 3 && !password(account).equals(old.get(account)));
             cluster.copyFilesAndReload();
             await().atMost(TIMEOUT)
                     .until(() -> rotate(account, "--force") == 3
@@ -272,7 +273,9 @@ class PasswordRotationIT {
         cluster.copyFilesAndReload();
         await().atMost(TIMEOUT)
                 .until(() -> cluster.runClient("quorate-client set-replication-password " + stopped) == 0);
-        assertThat(rotate(account, "--cancel")).as("the node has the new password").isEqualTo(3);
+        assertThat(rotate(account, "--cancel"))
+                .as("the node has the new password")
+                .isEqualTo(3);
         assertThat(password(account)).isEqualTo(old);
         assertAccepted(account, old, abandoned);
         cluster.copyFilesAndReload();

@@ -14,6 +14,7 @@ import io.quorate.control.act.recovery.plan.takeover.TakeoverSteps;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
@@ -160,6 +161,7 @@ final class Attachment {
     /**
      * A candidate that has taken no writes returns even to a dead primary, so that the next failover can count on it. It
      * also returns to one that has restarted read-only with all its transactions, which is reopened only if it has a replica.
+     * An intermediate source is never writable; it only has to replicate, and to have those transactions.
      */
     private boolean returnsToClosedPrimary() {
         if (!entry.isRollback() || !hasTakenNoWrites()) {
@@ -170,8 +172,9 @@ final class Attachment {
             return true;
         }
         return primary.isReadOnly()
-                && !primary.isReplica()
-                && input.others().hasRestartedSinceRecovery(primary)
+                && primary.channel()
+                        .map(ReplicationChannel::isReplicating)
+                        .orElseGet(() -> input.others().hasRestartedSinceRecovery(primary))
                 && server.executedGtids()
                         .filter(executed -> LostTransactions.missingAtStart(primary, executed)
                                 .isEmpty())
