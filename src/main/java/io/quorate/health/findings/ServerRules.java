@@ -23,6 +23,7 @@ import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -417,7 +418,7 @@ final class ServerRules {
 
     static Optional<DraftFinding> errantTransactions(ClusterFacts facts, Member server) {
         return Optional.ofNullable(facts.errantTransactions().get(server.key())).map(errant -> {
-            long count = ErrantServers.minimumCount(errant);
+            long count = UnreplicatedTransactions.minimumCount(errant);
             return facts.finding(
                     FindingCode.ERRANT_TRANSACTIONS,
                     server,

@@ -10,6 +10,7 @@ import io.quorate.model.Member;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.List;
 
 /** The findings for a returned primary whose errant transactions were provably still waiting for a replica when it failed. */
@@ -39,7 +40,7 @@ final class UnacknowledgedTransactions {
                         member,
                         "Former primary " + member.key() + " cannot rejoin, because it has "
                                 + (ErrantServers.isCountExact(errant) ? "" : "at least ")
-                                + Plurals.of(ErrantServers.minimumCount(errant), "transaction")
+                                + Plurals.of(UnreplicatedTransactions.minimumCount(errant), "transaction")
                                 + " that no client saw succeed",
                         rebuild),
                 facts.finding(

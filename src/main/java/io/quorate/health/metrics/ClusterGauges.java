@@ -9,6 +9,7 @@ import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.WallTime;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.service.api.v2.ReadinessDocument.ReadinessSummary;
 import java.time.Instant;
 import java.util.List;
@@ -43,7 +44,7 @@ final class ClusterGauges {
                     .forEach((server, errant) -> gauges.set(
                             "server.errant.transactions",
                             "Transactions that exist only on this server. A lower bound on MariaDB.",
-                            ErrantServers.minimumCount(errant),
+                            UnreplicatedTransactions.minimumCount(errant),
                             "cluster",
                             cluster.alias(),
                             "server",

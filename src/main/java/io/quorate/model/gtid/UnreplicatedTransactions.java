@@ -29,6 +29,11 @@ public final class UnreplicatedTransactions {
                         oracleSet -> mariaDbState, otherState -> otherState.notProvablyContained(mariaDbState)));
     }
 
+    /** MariaDB shows only the last errant GTID of each domain and server, so its count is a lower bound. */
+    public static long minimumCount(GtidSet errant) {
+        return errant.fold(GtidSet::count, mariaDb -> (long) mariaDb.lastGtids().size());
+    }
+
     /** The transactions of {@code executed} that the other server has too. */
     public static GtidSet commonPart(GtidSet executed, GtidSet otherExecuted) {
         if (executed instanceof MariaDbGtidSet state && otherExecuted instanceof MariaDbGtidSet otherState) {

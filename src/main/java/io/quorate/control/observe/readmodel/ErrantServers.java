@@ -32,11 +32,6 @@ public final class ErrantServers {
         return errant;
     }
 
-    /** MariaDB shows only the last errant GTID of each domain and server, so its count is a lower bound. */
-    public static long minimumCount(GtidSet errant) {
-        return errant.fold(GtidSet::count, mariaDb -> (long) mariaDb.lastGtids().size());
-    }
-
     public static boolean isCountExact(GtidSet errant) {
         return errant.fold(mysql -> true, mariaDb -> false);
     }

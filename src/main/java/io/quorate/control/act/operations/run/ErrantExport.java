@@ -9,12 +9,12 @@ import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.binlog.XaPairs;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.gtid.GtidLogLocator;
-import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
@@ -158,7 +158,7 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs, Optional<BinlogC
             return true;
         });
         return new ScriptPosition(
-                from, count.get() + ErrantServers.minimumCount(selection.missing(previousGtids(first))));
+                from, count.get() + UnreplicatedTransactions.minimumCount(selection.missing(previousGtids(first))));
     }
 
     /** @param total the number of transactions on all pages, with those that the binary logs lack */
