@@ -218,15 +218,16 @@ class PasswordRotationIT {
         absent.kill();
 
         for (MySqlAccount account : MySqlAccount.values()) {
-            old.put(account, password(account));
+            String before = password(account);
+            old.put(account, before);
             await().atMost(TIMEOUT)
                     .until(() ->
-                            rotate(account, "--yes") == 3 && !password(account).equals(old.get(account)));
+                            rotate(account, "--yes") == 3 && !password(account).equals(before));
             cluster.copyFilesAndReload();
             await().atMost(TIMEOUT)
                     .until(() -> rotate(account, "--force") == 3
                             && cluster.servers().subList(0, 2).stream()
-                                    .allMatch(server -> isRefused(server, account, old.get(account))));
+                                    .allMatch(server -> isRefused(server, account, before)));
         }
 
         absent.start();
@@ -239,7 +240,7 @@ class PasswordRotationIT {
             return isComplete;
         });
         for (MySqlAccount account : MySqlAccount.values()) {
-            assertHasOnly(account, password(account), old.get(account));
+            assertHasOnly(account, password(account), Objects.requireNonNull(old.get(account)));
         }
         if (!distribution.isMariaDb()) {
             assertThat(absent.queryOne("SELECT @@super_read_only")).contains("1");
