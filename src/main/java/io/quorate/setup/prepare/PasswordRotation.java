@@ -92,7 +92,7 @@ public final class PasswordRotation {
                 List<ServerAccount> fleet = survey.read();
                 Delay.throwIfAny(fleet.stream()
                         .filter(server -> server.server().isPrimary())
-                        .flatMap(server -> server.statementObstacle().stream())
+                        .flatMap(server -> server.acceptsStatements().objection().stream())
                         .toList());
                 printPlan(fleet, survey.downServers());
                 if (!consent.getAsBoolean()) {

@@ -207,7 +207,7 @@ final class RotationServers {
         if (statements.isEmpty()) {
             return;
         }
-        Delay.throwIfAny(server.statementObstacle().stream().toList());
+        Delay.throwIfAny(server.acceptsStatements().objection().stream().toList());
         Session session = sessions.to(server.key());
         try {
             // The server stays read-only for applications.

@@ -3,6 +3,7 @@ package io.quorate.setup.prepare;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.model.Verdict;
 import io.quorate.setup.MySqlAccount;
 import io.quorate.setup.RotationFiles;
 import io.quorate.setup.RunningNodes;
@@ -48,7 +49,9 @@ final class RotationSurvey {
 
         List<String> obstacles = new ArrayList<>();
         for (KnownServer server : down) {
-            obstacleOfDown(server, fenced.contains(server.key()), fleet).ifPresent(obstacles::add);
+            mayGoOnWithout(server, fenced.contains(server.key()), fleet)
+                    .objection()
+                    .ifPresent(obstacles::add);
         }
         Delay.throwIfAny(obstacles);
         if (fleet.stream().allMatch(server -> server.accounts().isEmpty())) {
@@ -107,20 +110,19 @@ final class RotationSurvey {
     }
 
     /** A server that is down gets the change from its primary's binary log. */
-    private Optional<String> obstacleOfDown(KnownServer server, boolean isFenced, List<ServerAccount> fleet)
-            throws IOException {
+    private Verdict mayGoOnWithout(KnownServer server, boolean isFenced, List<ServerAccount> fleet) throws IOException {
         String remedy = ". Start it, or if it is retired, remove it with quorate-client forget";
         if (!isFenced
                 && fleet.stream()
                         .noneMatch(other -> other.server().cluster().equals(server.cluster())
                                 && other.server().isPrimary()
                                 && other.isWritable())) {
-            return Optional.of(server.key() + " is down, and its cluster has no writable primary" + remedy);
+            return Verdict.refused(server.key() + " is down, and its cluster has no writable primary" + remedy);
         }
         return isFenced && mustNodesSwitch() && files.account() == MySqlAccount.MONITORING
-                ? Optional.of(server.key()
+                ? Verdict.refused(server.key()
                         + " is a former primary and is down. With another password, the nodes could not log in to keep it read-only when it returns"
                         + remedy)
-                : Optional.empty();
+                : Verdict.allowed();
     }
 }

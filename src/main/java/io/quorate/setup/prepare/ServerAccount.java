@@ -9,6 +9,7 @@ import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.Verdict;
 import io.quorate.setup.RunningNodes.KnownServer;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -110,13 +111,13 @@ record ServerAccount(
         return accounts.stream().anyMatch(account -> account.refuses(password));
     }
 
-    /** Why statements cannot be sent to this server. A replica applies them regardless. */
-    Optional<String> statementObstacle() {
-        return rejectsHashes && !accounts.isEmpty()
-                ? Optional.of(key()
+    /** Whether statements can be sent to this server. A replica applies them regardless. */
+    Verdict acceptsStatements() {
+        return Verdict.refusedIf(
+                rejectsHashes && !accounts.isEmpty(),
+                key()
                         + " validates passwords strictly, so it refuses hashes, and the password itself would reach its binary log."
-                        + " Run SET GLOBAL strict_password_validation = OFF there until the rotation is complete")
-                : Optional.empty();
+                        + " Run SET GLOBAL strict_password_validation = OFF there until the rotation is complete");
     }
 
     /**
