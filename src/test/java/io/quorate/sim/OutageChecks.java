@@ -75,6 +75,7 @@ final class OutageChecks {
     void followAdvice() {
         for (int i = 0; i < MAX_COMMANDS; i++) {
             Optional<String> command = firstCommand();
+            Optional<String> finding = worstFinding().map(Finding::id);
             if (command.isEmpty()
                     || cluster.canCommit()
                     || !run(List.of(command.get().split(" ")))) {
@@ -82,8 +83,10 @@ final class OutageChecks {
             }
             sim.recordCoverage(Coverage.FOLLOWED_ADVICE);
 
+            // Another finding can need the same command: a loss that comes to light needs a new acknowledgement.
             if (!sim.waitUntil(
-                    () -> !firstCommand().equals(command)
+                    () -> !(firstCommand().equals(command)
+                                    && worstFinding().map(Finding::id).equals(finding))
                             && cluster.checked().runningRecoveries().isEmpty(),
                     REMEDY_TIME)) {
                 throw new InvariantViolation(
