@@ -19,6 +19,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.WritesToRestore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,7 @@ final class ReusedGtidTags {
                 }
                 if (member.record().has(IntactRestart.class)
                         && !isBeingReplaced(member.key(), history)
+                        && !member.record().has(WritesToRestore.class)
                         && history.serverStatuses()
                                 .of(member.key())
                                 .filter(ServerStatus::isUnresolved)

@@ -13,7 +13,9 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.UncomparedGtids;
 import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.intent.WritesIntent;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,9 +30,9 @@ final class HistoryRule {
         return facts.record()
                 .get(UncomparedGtids.class)
                 .flatMap(entry -> ofReplica(facts, entry))
-                .or(() -> facts.status()
-                        .filter(ServerStatus::isFenced)
-                        .flatMap(status -> ofFormerPrimary(facts, status)));
+                .or(() ->
+                        facts.status().filter(ServerStatus::isFenced).flatMap(status -> ofFormerPrimary(facts, status)))
+                .or(() -> facts.state().writesOf(facts.key()).flatMap(intent -> ofPrimaryToReopen(facts, intent)));
     }
 
     private static Optional<ServerRepair> ofReplica(ServerFacts facts, UncomparedGtids entry) {
@@ -43,29 +45,47 @@ final class HistoryRule {
     }
 
     private static Optional<ServerRepair> ofFormerPrimary(ServerFacts facts, ServerStatus status) {
-        Observation observation = facts.state()
+        return facts.state()
                 .recoveries()
                 .recovery(status.recoveryUid())
-                .flatMap(RecoveryRecord::ended)
+                .flatMap(recovery -> facts.state()
+                        .recoveries()
+                        .failoverStart(status)
+                        .flatMap(failedAt -> compare(facts, recovery, failedAt, status.primary())));
+    }
+
+    /** The candidate of a failed promotion may have fetched what the primary wrote after its restart. */
+    private static Optional<ServerRepair> ofPrimaryToReopen(ServerFacts facts, WritesIntent intent) {
+        List<RecoveryRecord> attempts = intent.attempts();
+        return attempts.isEmpty() || intent.possibleWriters().size() != 1 || intent.mayWriteWithSource()
+                ? Optional.empty()
+                : compare(
+                        facts,
+                        attempts.getLast(),
+                        attempts.getFirst().startedAt(),
+                        intent.possibleWriters().getFirst());
+    }
+
+    private static Optional<ServerRepair> compare(
+            ServerFacts facts, RecoveryRecord recovery, Instant failedAt, InstanceKey successor) {
+        Observation observation = recovery.ended()
                 .flatMap(ended -> facts.probedSince(facts.key(), ended))
                 .flatMap(_ -> facts.latestValidObservation())
                 .orElse(null);
-        Instant failedAt = facts.state().recoveries().failoverStart(status).orElse(null);
         if (observation == null
-                || failedAt == null
-                || status.primary().equals(facts.key())
+                || successor.equals(facts.key())
                 || facts.record().has(PendingCopy.class)
                 || !Restarts.mayHaveStartedAfter(observation, failedAt)) {
             return Optional.empty();
         }
         Instance server = observation.instance().orElseThrow();
-        return facts.reachableInstance(status.primary())
+        return facts.reachableInstance(successor)
                 .filter(_ -> isInDoubt(facts, server))
                 .flatMap(Instance::executedGtids)
                 .flatMap(executed -> LostTransactions.missingAtStart(server, executed))
                 .flatMap(sinceStart -> LostTransactions.reusedGtids(server, sinceStart))
                 .map(shared -> new ServerRepair.CompareRestart(
-                        server, status.primary(), shared, failedAt, others(facts, status)));
+                        server, successor, shared, failedAt, others(facts, recovery, successor)));
     }
 
     /** False also if probes have seen the loss, or an earlier restart has caused the reuse. */
@@ -83,17 +103,17 @@ final class HistoryRule {
                         .isPresent());
     }
 
-    private static Set<InstanceKey> others(ServerFacts facts, ServerStatus status) {
+    private static Set<InstanceKey> others(ServerFacts facts, RecoveryRecord recovery, InstanceKey successor) {
         Set<InstanceKey> others = new TreeSet<>();
         Stream.concat(
-                        Stream.of(status.primary()),
+                        Stream.of(successor, facts.key()),
                         facts.statuses().all().stream()
-                                .filter(other -> other.recoveryUid().equals(status.recoveryUid()))
+                                .filter(other -> other.recoveryUid().equals(recovery.uid()))
                                 .map(ServerStatus::key))
                 .flatMap(server -> facts.clusters().topologyOf(server).stream())
                 .flatMap(cluster -> cluster.members().stream().map(Member::key))
                 .forEach(others::add);
-        others.removeAll(Set.of(facts.key(), status.primary()));
+        others.removeAll(Set.of(facts.key(), successor));
         return others;
     }
 }

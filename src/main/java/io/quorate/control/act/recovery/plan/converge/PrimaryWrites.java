@@ -195,8 +195,11 @@ public final class PrimaryWrites {
                 && !(isOvertakenCandidate(other, oldPrimary) && lacksOnlyUnacknowledged(oldPrimary, other))) {
             return refused(describeLack(oldPrimary, other));
         }
-        Observation observation = planContext.member(primary).orElseThrow().observation();
+        Member member = planContext.member(primary).orElseThrow();
+        Observation observation = member.observation();
         if (!intent.mayWriteWithSource()
+                && !(LostTransactions.hasIntactRestart(member)
+                        && intent.possibleWriters().equals(List.of(other.key())))
                 && intent.attempts().stream()
                         .limit(1)
                         .anyMatch(first -> LostTransactions.lacksSinceRestart(observation, first.startedAt(), other))) {
