@@ -246,10 +246,14 @@ final class HarmCheck {
     /** Quorate gives a restarted proxy a new writer only after that server has confirmed its role. */
     private boolean isProxyWaitingForUnreachablePrimary() {
         SimServer primary = cluster.primary();
+        // Simulated nodes compare what they reach only if they vote.
+        boolean mayGiveWay =
+                sim.configuration().get(RecoveryKeys.FAILURE_AGREEMENT).equals("quorum");
         return cluster.plan().hasProxy()
                 && primary.isWritable()
-                && !primary.isUnableToCommit()
+                && (!primary.isUnableToCommit() || (cluster.hasProxyWithoutWriter() && hasCriticalFinding()))
                 && faults.ongoingOutage(primary)
+                        .filter(period -> !mayGiveWay || period.outage != Faults.Outage.CUT_FROM_LEADER)
                         .filter(period -> !period.outage.affectsReplicas()
                                 || (cluster.hasProxyWithoutWriter() && hasCriticalFinding()))
                         .isPresent();

@@ -60,6 +60,23 @@ class UnreachedReplicaTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"CUT_FROM_LEADER", "CUT_FROM_NODES"})
+    void theLeaderGivesWayToNodesThatReachAWorkingPrimary(Outage outage) {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.FAILURE_AGREEMENT, "quorum");
+            sim.addCluster("db1", "db2", "db3");
+            sim.start();
+            String leader = sim.awaitLeader().name();
+
+            sim.faults().beginOutage("db1", outage);
+
+            assertThat(sim.waitUntil(() -> !sim.awaitLeader().name().equals(leader), Duration.ofSeconds(30)))
+                    .isEqualTo(outage == Outage.CUT_FROM_LEADER);
+            assertThat(sim.recoveries()).isEmpty();
+        });
+    }
+
     @Test
     void theLeaderStaysIfNoNodeReachesTheReplica() {
         Simulation.run(sim -> {

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -42,6 +44,7 @@ final class LocalProbes implements ProbeSharing {
     private final Set<InstanceKey> assignedServers = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> failingServers = ConcurrentHashMap.newKeySet();
     private final Map<InstanceKey, InstanceKey> sources = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> replicatingServers = ConcurrentHashMap.newKeySet();
     private volatile ProbePlan plan = ProbePlan.ALL_NODES_PROBE_ALL;
     private volatile Instant mostServersReachableAt;
 
@@ -59,6 +62,12 @@ final class LocalProbes implements ProbeSharing {
         sources.compute(
                 server.key(),
                 (_, _) -> server.instance().flatMap(Instance::upstream).orElse(null));
+        if (server.isLastCheckValid()
+                && server.instance().filter(Instance::isReplicating).isPresent()) {
+            replicatingServers.add(server.key());
+        } else {
+            replicatingServers.remove(server.key());
+        }
         ProbePlan currentPlan = plan;
         Assignment assignment = assignments.get(server.key());
         if (assignment == null || !assignment.isFor(currentPlan, dataCenter, isSource)) {
@@ -98,6 +107,7 @@ final class LocalProbes implements ProbeSharing {
     public void forget(InstanceKey server) {
         assignments.remove(server);
         sources.remove(server);
+        replicatingServers.remove(server);
         assignedServers.remove(server);
         failingServers.remove(server);
         feed.remove(server);
@@ -154,6 +164,20 @@ final class LocalProbes implements ProbeSharing {
             }
         }
         return links;
+    }
+
+    /** The failing servers that are a replica of a healthy source, or that still have a working replica. */
+    SortedSet<InstanceKey> failingServersInUse() {
+        SortedSet<InstanceKey> servers =
+                new TreeSet<>(failingReplicas(/* isSourceFailing= */ false).keySet());
+        sources.forEach((replica, source) -> {
+            if (failingServers.contains(source)
+                    && replicatingServers.contains(replica)
+                    && !failingServers.contains(replica)) {
+                servers.add(source);
+            }
+        });
+        return servers;
     }
 
     int knownServerCount() {

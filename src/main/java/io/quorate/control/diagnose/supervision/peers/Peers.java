@@ -99,7 +99,7 @@ public final class Peers {
     private final NodeStatuses statuses;
     private final Voting voting;
     private final LeaderReachability leaderReachability;
-    private final UnreachedReplicas unreachedReplicas;
+    private final UnreachedServers unreachedServers;
     private final ProbePlanner planner = new ProbePlanner();
     private volatile Set<String> impairedNodes = Set.of();
     private List<String> warnings = List.of();
@@ -114,7 +114,7 @@ public final class Peers {
         this.probes = new LocalProbes(channel.self(), settings.get().sharesProbes(), clock.instant());
         this.results = new ResultReader(channel, host::acceptPeerResult, host.resultExecutor(), clock);
         this.leaderReachability = new LeaderReachability(channel, probes);
-        this.unreachedReplicas = new UnreachedReplicas(channel, host, probes);
+        this.unreachedServers = new UnreachedServers(channel, host, probes);
         this.clocks = new PeerClocks(clock);
         this.statuses = new NodeStatuses(channel, clocks, clock);
         this.voting = new Voting(channel, settings, host::leadership, () -> impairedNodes, audit, clock);
@@ -221,10 +221,10 @@ public final class Peers {
         if (impairedNodes.contains(channel.self()) && (settings.get().isVotingEnabled() || probes.isShared())) {
             yieldLeadership("most servers");
         }
-        Stream.of(unreachedReplicas.isNeededNow(nodes), unreachedReplicas.isLastingOutageOfLeader(nodes, now))
+        Stream.of(unreachedServers.isNeededNow(nodes), unreachedServers.isLastingOutageOfLeader(nodes, now))
                 .forEach(check -> check.thenAccept(isReachedByOthers -> {
                     if (isReachedByOthers) {
-                        yieldLeadership("a replica");
+                        yieldLeadership("a server");
                     }
                 }));
     }

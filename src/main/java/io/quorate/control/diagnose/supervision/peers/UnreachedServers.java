@@ -14,16 +14,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds out whether the other nodes reach a replica that the leader cannot reach. A recovery runs on the leader, so only another leader
- * could promote that replica, repoint it or copy its transactions. Any voter can become the leader, so all must agree. Each call checks
- * one replica, so that a large outage causes few probes. Not for concurrent use.
+ * Finds out whether the other nodes reach a server that the leader cannot reach. Only the leader changes servers, so only another leader
+ * could promote that server, repoint it, or give it replicas and clients. Any voter can become the leader, so all must agree. Each call checks
+ * one server, so that a large outage causes few probes. Not for concurrent use.
  */
-final class UnreachedReplicas {
+final class UnreachedServers {
 
     private static final CompletionStage<Boolean> NO = CompletableFuture.completedStage(false);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** A replica of a healthy source must fail two checks this far apart, so that a restart causes no transfer. */
+    /** A server that is in use must fail two checks this far apart, so that a restart causes no transfer. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
     private final PeerChannel channel;
@@ -34,7 +34,7 @@ final class UnreachedReplicas {
     private Instant nextCheckAt = Instant.MIN;
     private Set<InstanceKey> failingAtLastCheck = Set.of();
 
-    UnreachedReplicas(PeerChannel channel, Peers.Host host, LocalProbes probes) {
+    UnreachedServers(PeerChannel channel, Peers.Host host, LocalProbes probes) {
         this.channel = channel;
         this.host = host;
         this.probes = probes;
@@ -53,7 +53,7 @@ final class UnreachedReplicas {
     }
 
     /**
-     * For a replica of a healthy source. The other nodes must reach every server that the leader reaches, or the leadership would
+     * For a replica of a healthy source, or a source with a working replica. The other nodes must reach every server that the leader reaches, or the leadership would
      * circle among them.
      */
     CompletionStage<Boolean> isLastingOutageOfLeader(List<PeerNode> nodes, Instant now) {
@@ -61,27 +61,26 @@ final class UnreachedReplicas {
             return NO;
         }
         nextCheckAt = now.plus(CHECK_INTERVAL);
-        Set<InstanceKey> failing =
-                probes.failingReplicas(/* isSourceFailing= */ false).keySet();
+        Set<InstanceKey> failing = probes.failingServersInUse();
         List<InstanceKey> lasting =
                 failing.stream().filter(failingAtLastCheck::contains).toList();
         failingAtLastCheck = failing;
         if (lasting.isEmpty() || host.hasRunningWork()) {
             return NO;
         }
-        InstanceKey replica = lasting.get(Math.floorMod(lastingTurn++, lasting.size()));
+        InstanceKey server = lasting.get(Math.floorMod(lastingTurn++, lasting.size()));
         return allOtherVoters(
                         nodes,
                         voter -> LeaderReachability.askFailingServers(channel, voter)
-                                .thenApply(theirs -> !theirs.contains(replica)
+                                .thenApply(theirs -> !theirs.contains(server)
                                         && probes.failingServers().containsAll(theirs)))
-                .thenCompose(areBetter -> areBetter ? isReachedOnlyByOthers(replica, nodes) : NO);
+                .thenCompose(areBetter -> areBetter ? isReachedOnlyByOthers(server, nodes) : NO);
     }
 
-    private CompletionStage<Boolean> isReachedOnlyByOthers(InstanceKey replica, List<PeerNode> nodes) {
-        return allOtherVoters(nodes, voter -> votes(voter, replica, Vote.State.REACHED))
+    private CompletionStage<Boolean> isReachedOnlyByOthers(InstanceKey server, List<PeerNode> nodes) {
+        return allOtherVoters(nodes, voter -> votes(voter, server, Vote.State.REACHED))
                 .thenCompose(isReached -> isReached
-                        ? host.probeServer(replica)
+                        ? host.probeServer(server)
                                 .thenApply(attempt -> Ballot.Answer.of(attempt).state() == Vote.State.FAILED)
                         : NO);
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The leader decides alone and probes every server. Only the leader fails to reach db2. */
-class UnreachedReplicasTest {
+class UnreachedServersTest {
 
     private final FakePeers fakePeers = new FakePeers(/* cooperates= */ false);
     private final FakeNode leader = fakePeers.nodes.getFirst();
