@@ -211,7 +211,7 @@ public final class PrimaryWrites {
                 .flatMap(replica -> replica.instance().flatMap(LostTransactions::receivedGtids).stream())
                 .map(received -> UnreplicatedTransactions.writtenBy(received, other.serverUuid(), other.serverId()))
                 .anyMatch(written -> !written.isEmpty() && !hasAll(oldPrimary, Optional.of(written)));
-        return hasReplicatedWrites
+        return hasReplicatedWrites && !lacksOnlyUnacknowledged(oldPrimary, other)
                 ? refused("a replica has transactions of " + other.key() + " that " + primary + " lacks")
                 : Checked.of(oldPrimary);
     }

@@ -34,12 +34,22 @@ record UnacknowledgedCommits(PlanContext planContext, Instant since) {
             return false;
         }
         Set<InstanceKey> replicas = new TreeSet<>(record.servers());
-        planContext.replicasOf(server.key()).forEach(replica -> replicas.add(replica.key()));
+        planContext.replicasOf(server.key()).stream()
+                .filter(replica -> !isAsynchronous(replica))
+                .forEach(replica -> replicas.add(replica.key()));
         GtidSet missing = UnreplicatedTransactions.of(executed, kept);
         return UnreplicatedTransactions.writtenBy(missing, server.serverUuid(), server.serverId())
                         .equals(missing)
                 && hasWaitedForEachCommit(member, replicas.size())
                 && replicas.stream().allMatch(key -> hasReceivedOnly(kept, key, server, survivor));
+    }
+
+    /** A failover turns semi-sync off only on a replica that it has stopped, and restores it before it starts that replica. */
+    private boolean isAsynchronous(Member replica) {
+        return replica.isLastCheckValid()
+                && replica.isReplicating()
+                && !replica.instance().orElseThrow().semiSync().mayAcknowledge()
+                && !Restarts.mayHaveStartedAfter(replica.observation(), since);
     }
 
     /** A restart discards the settings, and a further semi-sync client would be a server that Quorate cannot read. */
