@@ -37,6 +37,7 @@ record JobArguments(Command command, CommandArguments arguments) {
     static List<Option> optionsOf(Command command) {
         return switch (command.name()) {
             case "takeover" -> START_OPTIONS;
+            case "rejoin-all" -> startOptionsAfter(Option.DISCARD_ERRANT);
             case "drill" -> startOptionsAfter(Option.DESTINATION);
             case "evacuate" -> startOptionsAfter(Option.HOST, Option.DATA_CENTER, Option.BACK);
             case "rolling-restart" ->
@@ -108,6 +109,10 @@ record JobArguments(Command command, CommandArguments arguments) {
         return switch (command.name()) {
             case "takeover" -> JobRequest.takeover();
             case "drill" -> JobRequest.drill();
+            case "rejoin-all" ->
+                arguments.isSet(Option.DISCARD_ERRANT)
+                        ? JobRequest.rejoinAll().with("discardErrant", "true")
+                        : JobRequest.rejoinAll();
             case "evacuate" -> evacuation();
             case "rolling-restart" -> withRestartOptions(JobRequest.rollingRestart());
             case "rolling-upgrade" ->

@@ -70,8 +70,14 @@ final class JobCommands {
 
     private void showAndConfirm(JobPlan plan) {
         text.plan(plan).forEach(terminal.err()::println);
-        if (terminal.canAsk() && !arguments.isSet(Option.YES)) {
+        if (arguments.isSet(Option.YES)) {
+            return;
+        }
+        if (plan.erases() ? terminal.canAskOnErrorStream() : terminal.canAsk()) {
             terminal.requireConsent();
+        } else if (plan.erases() && !arguments.has(Option.PLAN)) {
+            throw new CommandFailedException(
+                    "This plan discards data, and nothing was changed. To run it, add --plan " + plan.planId());
         }
     }
 

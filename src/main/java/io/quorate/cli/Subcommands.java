@@ -12,7 +12,7 @@ final class Subcommands {
         return switch (command) {
             case "tokens" -> List.of("create NAME", "list", "revoke ID");
             case "alerts" -> List.of("test");
-            case "rolling-restart", "drill" -> List.of("CLUSTER...", "--tag TAG");
+            case "rolling-restart", "drill", "rejoin-all" -> List.of("CLUSTER...", "--tag TAG");
             case "rolling-upgrade" -> List.of("CLUSTER... --to-version VERSION", "--tag TAG --to-version VERSION");
             case "evacuate" ->
                 List.of("--host HOST [CLUSTER...]", "--data-center NAME [CLUSTER...]", "--back JOB [CLUSTER...]");

@@ -25,6 +25,11 @@ public record JobPlan(
     public record ClusterPlan(
             String cluster, String primary, List<String> steps, List<String> notes, List<String> obstacles) {}
 
+    /** Whether the job discards data. */
+    public boolean erases() {
+        return document.path("erases").asBoolean();
+    }
+
     static JobPlan of(JsonNode json) {
         return new JobPlan(
                 json.path("planId").asText(),

@@ -57,6 +57,14 @@ public final class JobRequest {
         return of("drill");
     }
 
+    /**
+     * Attaches, rewinds or copies every server that has dropped out of its cluster. If the {@link JobPlan#erases plan discards
+     * data}, the job starts only {@link #withPlanId with that plan's ID}.
+     */
+    public static JobRequest rejoinAll() {
+        return of("rejoin-all");
+    }
+
     /** @param clusters each is an alias, a name, a server, a pattern such as {@code shop-*}, or {@code alias~=REGEX} */
     public JobRequest on(String... clusters) {
         return changed(copy -> List.of(clusters).forEach(copy.putArray("clusters")::add));

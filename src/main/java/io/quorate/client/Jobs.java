@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Previews, starts and controls jobs: scheduled takeovers, rolling restarts, evacuations and drills. */
+/** Previews, starts and controls jobs: scheduled takeovers, rolling restarts, evacuations, drills and rejoins. */
 public final class Jobs {
 
     private static final String PATH = "v2/jobs";

@@ -44,7 +44,8 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         String prefix = "it lacks transactions" + (missing.isEmpty() ? "" : " (" + missing.toLine() + ")");
         return switch (kind) {
             case SKIPPED ->
-                prefix + " that replication has skipped; rebuild it from a current backup, then remove its tag "
+                prefix
+                        + " that replication has skipped; rebuild it, or restore it from a current backup and remove its tag "
                         + IncompleteData.TAG;
             case OWN_SERVER_ID ->
                 prefix + " that carry its own server_id, which replication skips; restore it and give it a new"
@@ -52,15 +53,13 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
             case PURGED ->
                 prefix + " that its source has purged; point it at a server that still has them, or rebuild it";
             case UNLOGGED ->
-                "it lacks the writes that its source takes without a binary log; restart the source, rebuild the replica, then remove its tag "
-                        + IncompleteData.TAG;
+                "it lacks the writes that its source takes without a binary log; restart the source, and rebuild the replica";
             case UNSYNCED ->
                 "it has restarted while it did not sync its commits, so a power loss may have damaged its data; rebuild"
                         + " it, or remove its tag " + IncompleteData.TAG + " if its host has kept running";
             case DIVERGED ->
                 "it has transactions that the primary lost in a restart, and lacks the primary's new ones with the same"
-                        + " GTIDs; save any data that you need, rebuild it from the primary, then remove its tag "
-                        + IncompleteData.TAG;
+                        + " GTIDs; save any data that you need, and rebuild it from the primary";
         };
     }
 

@@ -79,6 +79,12 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
             preview.refusal().ifPresent(reason -> {
                 throw new Rejected(ProblemCode.REFUSED, reason);
             });
+            if (preview.erases() && planId.isEmpty()) {
+                throw new Rejected(
+                        ProblemCode.REFUSED,
+                        "the job discards data, so it starts only from a plan that you have seen",
+                        "Make a dry run, and repeat the request with the ID of its plan.");
+            }
             if (planId.isPresent() && !planId.get().equals(preview.planId())) {
                 throw new Rejected(
                         ProblemCode.REFUSED_BY_STATE,

@@ -4,7 +4,7 @@ import { dryRun, path, send } from "../api.js";
 import { clusterHref } from "../route.js";
 import { addReplica } from "./copies.js";
 import { PERIOD_FIELDS, periodBody, targetField } from "./fields.js";
-import { clusterJobCommands } from "./jobs.js";
+import { clusterJobCommands, rejoinAll } from "./jobs.js";
 
 /** @param {Cluster} cluster */
 function successorField({ servers, primary }) {
@@ -238,7 +238,7 @@ export function clusterCommands(cluster) {
     ];
     return [
         { title: "Primary", commands: [takeover(cluster), forceFailover(cluster)] },
-        { title: "Replicas", commands: [addReplica(cluster)] },
+        { title: "Replicas", commands: [addReplica(cluster), rejoinAll(cluster)] },
         { title: "Planned work", commands: clusterJobCommands(cluster) },
         { title: "Monitoring", commands: monitoring },
     ];

@@ -4,6 +4,7 @@ import { clusterHref, serverHref } from "../route.js";
 import { acknowledgeCluster, endClusterDowntime, recover } from "./cluster.js";
 import { exportTransactions } from "./export.js";
 import { switchRecoveries } from "./fleet.js";
+import { rejoinAll } from "./jobs.js";
 import { endDowntime } from "./metadata.js";
 import { rejoin, setReadOnly, startReplication } from "./operations.js";
 
@@ -28,6 +29,8 @@ export function resolvingCommand({ action, server: key }, cluster) {
                 : endClusterDowntime(cluster);
         case "rejoin":
             return server && rejoin(cluster, server);
+        case "rejoin_all":
+            return rejoinAll(cluster, action.command?.endsWith(" --discard-errant"));
         case "export_transactions":
             return server && exportTransactions(server.key);
         case "start_replication":
@@ -37,6 +40,16 @@ export function resolvingCommand({ action, server: key }, cluster) {
         default:
             return undefined;
     }
+}
+
+/**
+ * Errant transactions can be reviewed before the command that discards them.
+ * @type {(finding: Finding) => Command | undefined}
+ */
+export function precedingCommand({ code, action, server }) {
+    return code === "errant_transactions" && action.kind === "rejoin_all" && server
+        ? exportTransactions(server)
+        : undefined;
 }
 
 /** @type {(finding: Finding, cluster?: Cluster) => {label: string, href: string} | undefined} */

@@ -81,6 +81,15 @@ const CLUSTER_JOBS = [
 ];
 
 /** @type {JobForm} */
+const REJOIN_ALL = {
+    id: "rejoin-all",
+    kind: "rejoin-all",
+    label: "Rejoin all servers",
+    description: "Attaches, rewinds or rebuilds each server that has dropped out. The plan shows what would be discarded.",
+    fields: [],
+};
+
+/** @type {JobForm} */
 const EVACUATION = {
     id: "evacuate",
     kind: "evacuate",
@@ -184,6 +193,13 @@ function entries(text) {
 /** @type {(cluster: Cluster) => Command[]} */
 export function clusterJobCommands(cluster) {
     return CLUSTER_JOBS.map((form) => startCommand(form, cluster));
+}
+
+/** @type {(cluster: Cluster, discardsErrant?: boolean) => Command} */
+export function rejoinAll(cluster, discardsErrant = false) {
+    const parameters = () => ({ discardErrant: String(discardsErrant) });
+    const label = discardsErrant ? "Rejoin all servers without an export" : REJOIN_ALL.label;
+    return { ...startCommand({ ...REJOIN_ALL, label, parameters }, cluster), fields: [], isDestructive: true };
 }
 
 /** @type {() => Command[]} */

@@ -1,13 +1,13 @@
 /** The node's findings: what is wrong, for how long, and the button that resolves it. */
 /** @import { Actions, Cluster, Finding, State, View } from "../types.js" */
 import { findServer } from "../clusters.js";
-import { resolvingCommand, resolvingPage } from "../commands/findings.js";
+import { precedingCommand, resolvingCommand, resolvingPage } from "../commands/findings.js";
 import { h } from "../dom.js";
 import { age } from "../format.js";
 import { HEALTH_WORDS, serverHealth, TONES, uncertainty } from "../health.js";
 import { mayRun } from "../permissions.js";
 import { icon, mark } from "./parts.js";
-import { button, status } from "./widgets.js";
+import { button, commandButton, status } from "./widgets.js";
 
 /** @type {(state: State, findings: Finding[], cluster: Cluster | undefined, actions: Actions) => View} */
 export function findingList(state, findings, cluster, actions) {
@@ -17,8 +17,10 @@ export function findingList(state, findings, cluster, actions) {
         const isRepeated = shownControls.has(id);
         shownControls.add(id);
         // A button that performs the action makes its description unnecessary, but a link does not.
-        const isPerformed = !!id && !id.startsWith("#");
-        const { description, command } = finding.action;
+        // The description of a rejoin says what would be discarded.
+        const { description, command, kind } = finding.action;
+        const isPerformed = !!id && !id.startsWith("#") && (kind !== "rejoin_all" || isRepeated);
+        const preceding = precedingCommand(finding);
         const isStatement = !!command && !command.startsWith("quorate-client ");
         return h(
             "li",
@@ -31,6 +33,7 @@ export function findingList(state, findings, cluster, actions) {
                 !isPerformed && description && h("p", { class: "hint" }, description),
                 isStatement && h("pre", null, command),
             ),
+            preceding && commandButton(state, actions, preceding),
             !isRepeated && view,
         );
     });

@@ -19,9 +19,11 @@ const FAILOVER_CODES = ["commits_lost", "recovery_failed", "recovery_unacknowled
 export function verdict(state, { cluster, health }, actions, { title, footer }) {
     const worst = health.findings.slice(0, MAX_LEADING_FINDINGS);
     const failover = cluster.findings.find(({ code }) => FAILOVER_CODES.includes(code));
+    const repair = cluster.findings.find(({ action, isSilenced }) => action.kind === "rejoin_all" && !isSilenced);
     // In these states the banner's line explains the state, and a finding would replace that line.
     const keepsReason = ["recovering", "unknown"].includes(health.word);
-    const leading = failover && !worst.includes(failover) && !keepsReason ? [...worst, failover] : worst;
+    const added = [failover, repair].flatMap((finding) => (finding && !keepsReason ? [finding] : []));
+    const leading = [...new Set([...worst, ...added])];
     const others = cluster.findings.filter((finding) => !leading.includes(finding));
     const summary = [
         others.length > 0 && count(others.length, ...otherNoun(leading.length > 0)),

@@ -16,6 +16,7 @@ import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -78,7 +79,8 @@ class ApiV2OperationsTest {
                             List.of(new Preview.Line("move", db2, "stop", List.of("STOP REPLICA"))),
                             "db1:3306\n+ db3:3306\n  + db2:3306\n",
                             Map.of(),
-                            List.of())));
+                            List.of()),
+                    Optional.empty()));
             JsonNode plan = postExpecting(scriptedNode, "?dryRun=true", body, 200);
             assertThat(plan.at("/steps/0/statements/0").asText()).isEqualTo("STOP REPLICA");
             assertThat(plan.path("tree").size()).isEqualTo(3);

@@ -21,7 +21,8 @@ public final class SampleJobs {
     /** A running takeover that has begun no step. */
     public static Job takeover(String clusterId, String alias, InstanceKey primary) {
         JobRequest request = JobRequest.of(JobKind.TAKEOVER, List.of(clusterId), Map.of());
-        return new JobPreview(request, "plan", List.of(), List.of(entry(clusterId, alias, primary)))
+        return new JobPreview(
+                        request, "plan", List.of(), List.of(entry(clusterId, alias, primary)), /* erases= */ false)
                 .toJob("eva", "request-" + clusterId, TestNode.NOW);
     }
 
@@ -33,7 +34,8 @@ public final class SampleJobs {
                         : entry(id, "payments", new InstanceKey("pay1", 3306)))
                 .toList();
         List<String> problems = RequestCheck.problems(request, new TakeoverJobPlanner(), List.of(), now);
-        return new JobPreview(request, "plan-" + String.join("-", request.clusterIds()), problems, entries);
+        return new JobPreview(
+                request, "plan-" + String.join("-", request.clusterIds()), problems, entries, /* erases= */ false);
     }
 
     /** A takeover by the server whose name ends with 2 instead of 1. */

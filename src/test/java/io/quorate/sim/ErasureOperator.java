@@ -9,6 +9,7 @@ import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.copy.CopyOptions;
+import io.quorate.model.jobs.JobStep;
 import io.quorate.sim.server.SimServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Sends the commands that erase a server, and records what each of them permits. Creating an operator turns on the
@@ -94,6 +97,29 @@ final class ErasureOperator {
                 host,
                 ErasureCoverage.BINARY_LOG_RESET,
                 Consent.DISCARD);
+    }
+
+    /** The operator has seen these steps of {@code rejoin-all}, and gives up what their servers have now while the job runs. */
+    <T> T permit(List<JobStep> steps, boolean discardsErrant, Supplier<T> job) {
+        AtomicBoolean isRunning = new AtomicBoolean(true);
+        for (JobStep step : steps) {
+            SimServer server = sim.network().server(step.server());
+            if (step.type().equals("rewind") || step.type().equals("copy")) {
+                boolean isRewind = step.type().equals("rewind");
+                permissions.grant(new ErasurePermission(
+                        server,
+                        isRewind ? ErasureCoverage.REJOIN_BY_REWIND : ErasureCoverage.REBUILD,
+                        /* allowsRows= */ true,
+                        sim.network().writes().size(),
+                        discardedWrites(server, isRewind || discardsErrant ? Consent.DISCARD : Consent.ERASE)::contains,
+                        isRunning::get));
+            }
+        }
+        try {
+            return job.get();
+        } finally {
+            isRunning.set(false);
+        }
     }
 
     private static CopyOptions options(Consent consent) {

@@ -1,28 +1,16 @@
 package io.quorate.sim;
 
-import io.quorate.consensus.statemachine.ClusterChange;
-import io.quorate.control.act.operations.plan.Operation;
-import io.quorate.control.act.operations.plan.Step.SetSemiSync.Side;
-import io.quorate.control.act.operations.plan.server.StartReplica;
-import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
-import io.quorate.control.act.operations.plan.server.SwitchSemiSync;
-import io.quorate.control.act.operations.run.OperationRequest;
-import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Checks {@link Invariant#OUTAGE_REPORTED} and {@link Invariant#ADVICE} for one cluster. */
 final class OutageChecks {
 
     private static final Duration REPORT_TIME = Duration.ofSeconds(10);
-    private static final Duration REMEDY_TIME = Duration.ofSeconds(60);
     private static final int MAX_COMMANDS = 4;
 
     private final Simulation sim;
@@ -72,13 +60,13 @@ final class OutageChecks {
     }
 
     /** Runs the command of the worst finding for as long as clients cannot commit. Call after all other checks. */
-    void followAdvice() {
+    void followAdvice(AdvisedCommands commands) {
         for (int i = 0; i < MAX_COMMANDS; i++) {
             Optional<String> command = firstCommand();
             Optional<String> finding = worstFinding().map(Finding::id);
             if (command.isEmpty()
                     || cluster.canCommit()
-                    || !run(List.of(command.get().split(" ")))) {
+                    || commands.run(command.get()) instanceof AdvisedCommands.Shown) {
                 return;
             }
             sim.recordCoverage(Coverage.FOLLOWED_ADVICE);
@@ -88,7 +76,7 @@ final class OutageChecks {
                     () -> !(firstCommand().equals(command)
                                     && worstFinding().map(Finding::id).equals(finding))
                             && cluster.checked().runningRecoveries().isEmpty(),
-                    REMEDY_TIME)) {
+                    AdvisedCommands.REMEDY_TIME)) {
                 throw new InvariantViolation(
                         Invariant.ADVICE,
                         "clients of " + cluster.name() + " still get the advice to run " + command.get() + ": "
@@ -96,55 +84,6 @@ final class OutageChecks {
             }
             sim.sleep(Duration.ofSeconds(6));
         }
-    }
-
-    /** Returns false for a command that only shows something. */
-    private boolean run(List<String> words) {
-        sim.traceOperator(cluster.name() + ": follows the advice " + String.join(" ", words));
-        switch (words.get(1)) {
-            case "ack-recovery" -> cluster.operator().acknowledgeRecoveries();
-            case "set-writeable" -> {
-                cluster.acceptLoss();
-                run(new SwitchReadOnly(key(words.get(2)), false));
-            }
-            case "start-replica" -> run(new StartReplica(key(words.get(2)), /* isRestart= */ false));
-            case "disable-semi-sync-source" -> {
-                cluster.endGuarantee();
-                run(new SwitchSemiSync(key(words.get(2)), Side.SOURCE, false));
-            }
-            case "recover" -> {
-                cluster.acceptLoss();
-                sim.await(sim.recover(
-                        key(words.get(2)).host(),
-                        words.stream().skip(4).findFirst().map(to -> key(to).host())));
-            }
-            case "policy" -> {
-                cluster.endGuarantee();
-                String[] setting = words.get(4).split("=");
-                sim.commitPersistently(new ClusterChange.SetPolicy(
-                        cluster.checked().entry().orElseThrow().id(),
-                        /* replacesAll= */ false,
-                        new TreeMap<>(Map.of(setting[0], setting[1]))));
-            }
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void run(Operation operation) {
-        // An operation is refused while a recovery runs, and the operator would repeat it.
-        var _ = sim.waitUntil(() -> cluster.checked().runningRecoveries().isEmpty(), REMEDY_TIME);
-        sim.await(sim.awaitLeader()
-                .controlPlane()
-                .operations()
-                .run(OperationRequest.of(operation, "operator"))
-                .toCompletableFuture());
-    }
-
-    private static InstanceKey key(String text) {
-        return InstanceKey.parse(text).orElseThrow();
     }
 
     private Optional<String> firstCommand() {

@@ -34,6 +34,7 @@ record Plan(
 
     static final long FIRST_SEED_WITH_ENDED_WAITS = 4_000_000;
     static final long FIRST_SEED_WITH_ALL_DEFAULTS = 5_000_000;
+    static final long FIRST_SEED_WITH_ALL_ADVICE = 11_000_000;
 
     static Plan draw(long seed) {
         Dice dice = new Dice(new SplittableRandom(seed));

@@ -100,7 +100,7 @@ final class Scenario {
         sim.servers().forEach(this::countOutages);
         // Advice must also work while the faults last, but following it would hide what Quorate leaves undone.
         if (plan.seed() % 4 == 1) {
-            clusters.forEach(cluster -> new OutageChecks(sim, cluster).followAdvice());
+            clusters.forEach(cluster -> new OutageChecks(sim, cluster).followAdvice(commandsFor(cluster)));
         }
         clusters.stream()
                 .map(cluster -> sim.fork(cluster.name(), () -> heal(cluster)))
@@ -115,8 +115,15 @@ final class Scenario {
         new WholeCheck(sim, cluster).healAndAwait();
         checkAdoption.run();
         cluster.checkCommitsAndRoutes();
-        new OutageChecks(sim, cluster).followAdvice();
+        new OutageChecks(sim, cluster).followAdvice(commandsFor(cluster));
+        if (plan.seed() >= Plan.FIRST_SEED_WITH_ALL_ADVICE) {
+            new AdviceCheck(sim, cluster, commandsFor(cluster)).run();
+        }
         new ManualChanges(sim, dice.split(), cluster).makeOne();
+    }
+
+    private AdvisedCommands commandsFor(ScenarioCluster cluster) {
+        return new AdvisedCommands(sim, cluster, erasureOperator);
     }
 
     private void configure() {

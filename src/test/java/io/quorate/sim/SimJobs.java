@@ -142,6 +142,10 @@ public final class SimJobs {
         return call(jobs -> jobs.start(admin(), request, Optional.empty()));
     }
 
+    public Job start(JobRequest request, String planId) {
+        return call(jobs -> jobs.start(admin(), request, Optional.of(planId)));
+    }
+
     /** Empty if the request is refused, or if the leader fails before it answers and has stored no job. */
     Optional<Job> tryToStart(JobRequest request) {
         sim.traceOperator("start " + request);

@@ -265,7 +265,10 @@ public final class ControlPlane {
     }
 
     public JobCommands jobs() {
-        return new JobSetup.Commands(jobPlanning, dependencies.services().tasks());
+        return new JobSetup.Commands(
+                jobPlanning,
+                JobSetup.rejoinJob(this, dependencies),
+                dependencies.services().tasks());
     }
 
     public ClusterProxies proxies() {

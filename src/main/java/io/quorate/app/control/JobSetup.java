@@ -7,12 +7,14 @@ import io.quorate.control.act.jobs.TakeoverJob;
 import io.quorate.control.act.jobs.drill.DrillJob;
 import io.quorate.control.act.jobs.plan.EvacuationPlanner;
 import io.quorate.control.act.jobs.plan.TakeoverJobPlanner;
+import io.quorate.control.act.jobs.rejoin.RejoinJob;
 import io.quorate.control.act.jobs.rolling.RollingRestart;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
+import io.quorate.model.jobs.RejoinForecast;
 import io.quorate.service.port.JobCommands;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +24,15 @@ import java.util.concurrent.CompletionStage;
 /** Lists the kinds of job that a node runs, and offers their planning to the services. */
 final class JobSetup {
 
-    record Commands(JobPlanning planning, Tasks tasks) implements JobCommands {
+    record Commands(JobPlanning planning, RejoinJob rejoinJob, Tasks tasks) implements JobCommands {
         @Override
         public CompletionStage<JobPreview> preview(JobRequest request) {
             return tasks.fork(() -> planning.preview(request));
+        }
+
+        @Override
+        public RejoinForecast forecastRejoin(ClusterView cluster) {
+            return rejoinJob.forecast(cluster);
         }
 
         @Override
@@ -47,6 +54,11 @@ final class JobSetup {
         definitions.add(new DrillJob(
                 dependencies.services().gateways(),
                 member -> controlPlane.proxies().writerAddresses(member)));
+        definitions.add(rejoinJob(controlPlane, dependencies));
         return List.copyOf(definitions);
+    }
+
+    static RejoinJob rejoinJob(ControlPlane controlPlane, ControlPlane.Dependencies dependencies) {
+        return new RejoinJob(dependencies.readModel(), controlPlane.operations(), controlPlane.operationServices());
     }
 }

@@ -27,7 +27,10 @@ public final class Formats {
     public static final int V8 = 8;
 
     public static final int V9 = 9;
+
     public static final int V10 = 10;
+
+    public static final int V11 = 11;
 
     /** Every running node must support this format. Stores and backups of older formats still open. */
     public static final int MINIMUM = V7;
@@ -37,7 +40,7 @@ public final class Formats {
             "Stop that node and upgrade it. A rolling upgrade must pass through release a77984fd8 on all nodes";
 
     /** The newest format that this build reads and writes. */
-    public static final int CURRENT = V10;
+    public static final int CURRENT = V11;
 
     private Formats() {}
 

@@ -3,6 +3,7 @@ package io.quorate.consensus.statemachine;
 import io.quorate.model.findings.FindingKey;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
+import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.WorkState;
 import java.time.Instant;
@@ -28,6 +29,11 @@ public sealed interface JobChange extends Change {
 
     /** Stores a job, and returns its ID. A job that starts at once is refused if another job needs one of its clusters. */
     record CreateJob(Job job) implements JobChange {
+        @Override
+        public int format() {
+            return job.kind() == JobKind.REJOIN_ALL ? Formats.V11 : Formats.V6;
+        }
+
         @Override
         public Transition applyTo(ReplicatedState state) {
             JobRegistry registry = state.jobRegistry();

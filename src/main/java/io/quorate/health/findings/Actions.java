@@ -22,6 +22,11 @@ final class Actions {
     static final FindingAction ENABLE_RECOVERIES =
             command(Kind.ENABLE_RECOVERIES, "Enable automatic recoveries.", "enable-global-recoveries");
 
+    /** {@link RejoinAdvice} replaces it if a command can do that. */
+    static final FindingAction BRING_REPLICA_BACK = instruction(
+            Kind.SHOW_READINESS,
+            "Bring a replica back or add one. If the replicas are running, check the leader's log.");
+
     private Actions() {}
 
     static FindingAction instruction(Kind kind, String description) {
@@ -93,6 +98,21 @@ final class Actions {
                 "rebuild",
                 server,
                 new Option("--erase"));
+    }
+
+    /** @param erases whether the finding's server, or any server for a finding of the cluster, needs a rewind or a copy */
+    static FindingAction rejoinAll(ClusterView cluster, boolean erases) {
+        return command(
+                Kind.REJOIN_ALL,
+                erases
+                        ? "Rejoin with a rewind or a copy. You first see what would be discarded, and errant transactions are exported."
+                        : "Rejoin all servers, unless one was stopped on purpose. You first see the plan.",
+                "rejoin-all",
+                argument(cluster));
+    }
+
+    static FindingAction rejoinAll(ClusterView cluster, String description, String option) {
+        return command(Kind.REJOIN_ALL, description, "rejoin-all", argument(cluster), new Option(option));
     }
 
     static FindingAction recoverAcceptingLoss(ReturnAdvice advice, InstanceKey successor) {

@@ -78,6 +78,12 @@ record ClusterFacts(
         return cluster.topology();
     }
 
+    boolean isReachable(InstanceKey server) {
+        return Stream.concat(
+                        cluster.member(server).stream(), leftBehind.stream().map(LeftBehindServers.Server::member))
+                .anyMatch(member -> member.key().equals(server) && member.isLastCheckValid());
+    }
+
     boolean isLeftBehind(InstanceKey server) {
         return leftBehind.stream().anyMatch(left -> left.member().key().equals(server));
     }

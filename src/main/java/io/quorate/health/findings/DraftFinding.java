@@ -84,6 +84,10 @@ record DraftFinding(
         return condition ? withSeverity(FindingSeverity.INFO) : this;
     }
 
+    DraftFinding withAction(FindingAction newAction) {
+        return new DraftFinding(code, severity, subject, server, message, since, isSilenced, newAction, atFirst);
+    }
+
     DraftFinding withSubject(String newSubject) {
         return new DraftFinding(code, severity, newSubject, server, message, since, isSilenced, action, atFirst);
     }

@@ -221,15 +221,17 @@ final class DurabilityFindings {
             }
             // A replica that Quorate cannot reach may still be acknowledging.
             boolean isBlocked = cluster.acknowledging().size() < cluster.awaitedCount();
-            return Optional.of(degraded(
-                    facts,
+            return Optional.of(facts.finding(
+                    FindingCode.DURABILITY_DEGRADED,
                     primary.key() + " has " + ready + " of the " + Plurals.of(wanted, "acknowledging replica")
                             + " that the policy " + policy.mode().word() + " needs, so "
                             + (isBlocked ? "its commits may be waiting" : "a failover can lose commits")
                             + obstacle(cluster),
                     isBlocked && policy.blocksWrites()
-                            ? "Bring a replica back, or set onTooFewReplicas=continue in the cluster's policy."
-                            : "Bring a replica back or add one. If the replicas are running, check the leader's log."));
+                            ? Actions.instruction(
+                                    Kind.SHOW_READINESS,
+                                    "Bring a replica back, or set onTooFewReplicas=continue in the cluster's policy.")
+                            : Actions.BRING_REPLICA_BACK));
         }
         if (guaranteed < wanted) {
             return Optional.of(degraded(
@@ -240,11 +242,11 @@ final class DurabilityFindings {
                             : "Quorate should restore it within seconds. If it does not, check the leader's log."));
         }
         return wanted < policy.acknowledgements()
-                ? Optional.of(degraded(
-                        facts,
+                ? Optional.of(facts.finding(
+                        FindingCode.DURABILITY_DEGRADED,
                         "The policy asks for " + policy.acknowledgements()
                                 + " acknowledgements, but MariaDB waits for only one",
-                        "Set acknowledgements=1 in the cluster's policy."))
+                        Actions.setPolicy(facts.cluster(), "Ask for one acknowledgement.", "acknowledgements=1")))
                 : Optional.empty();
     }
 

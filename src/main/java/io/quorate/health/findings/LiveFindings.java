@@ -20,6 +20,7 @@ import io.quorate.model.findings.FindingsReport;
 import io.quorate.model.findings.FindingsReport.ClusterFindings;
 import io.quorate.service.port.AlertCommands;
 import io.quorate.service.port.FindingQueries;
+import io.quorate.service.port.JobCommands;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
 import java.time.Duration;
@@ -73,6 +74,7 @@ public final class LiveFindings implements FindingQueries {
     private final Supplier<FindingSettings> settings;
     private final FailoverObstacles obstacles = new FailoverObstacles();
     private final ReportSchedule schedule = new ReportSchedule();
+    private final JobCommands jobs;
     private final JobFindings jobFindings;
     private final Map<String, Instant> sinceById = new ConcurrentHashMap<>();
     private volatile HistoryIndex historyIndex =
@@ -86,7 +88,8 @@ public final class LiveFindings implements FindingQueries {
         this.readiness = ports.recovery().readinessQueries();
         this.alerts = ports.alerts();
         this.clock = ports.clock();
-        this.jobFindings = new JobFindings(ports.recovery().jobs());
+        this.jobs = ports.recovery().jobs();
+        this.jobFindings = new JobFindings(jobs);
         this.settings = settings;
     }
 
@@ -212,6 +215,9 @@ public final class LiveFindings implements FindingQueries {
                 settings.get(),
                 now);
         List<DraftFinding> drafts = new ArrayList<>(ClusterRules.evaluate(facts));
+        if (facts.runningPrimaryChange().isEmpty()) {
+            RejoinAdvice.applyTo(drafts, facts, () -> jobs.forecastRejoin(cluster));
+        }
         drafts.addAll(ProxyFindings.evaluate(readModel.proxies().ofCluster(cluster.alias()), facts));
         drafts.addAll(CopyFindings.ofReplacedPrimaries(facts, view::member));
         drafts.addAll(LossFindings.evaluate(facts, index.history()));

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,19 +29,25 @@ public record Finding(
         boolean isSilenced,
         FindingAction action) {
 
-    private static final Set<String> CODES_THAT_STOP_WRITES = Stream.of(FindingCode.values())
-            .filter(FindingCode::stopsWrites)
-            .map(FindingCode::apiName)
-            .collect(Collectors.toUnmodifiableSet());
+    private static final Set<String> CODES_THAT_STOP_WRITES = namesOf(FindingCode::stopsWrites);
+    private static final Set<String> CODES_ABOUT_DATA = namesOf(FindingCode::isAboutData);
 
-    /** Silenced findings come last. Among equally severe findings, an outage comes first, and then the oldest. */
+    /** Silenced findings come last. Among equally severe findings, an outage comes first, then a server's data, and then the oldest. */
     public static final Comparator<Finding> WORST_FIRST = Comparator.comparing(Finding::isSilenced)
             .thenComparing(Finding::severity, Comparator.reverseOrder())
             .thenComparing(Finding::stopsWrites, Comparator.reverseOrder())
+            .thenComparing(finding -> !CODES_ABOUT_DATA.contains(finding.code()))
             // A loss is over, while any other finding may describe harm that goes on.
             .thenComparing(finding -> finding.is(FindingCode.COMMITS_LOST))
             .thenComparing(Finding::since)
             .thenComparing(Finding::id);
+
+    private static Set<String> namesOf(Predicate<FindingCode> selection) {
+        return Stream.of(FindingCode.values())
+                .filter(selection)
+                .map(FindingCode::apiName)
+                .collect(Collectors.toUnmodifiableSet());
+    }
 
     /** The severity that counts towards a verdict. */
     public FindingSeverity effectiveSeverity() {

@@ -17,6 +17,10 @@ public record FindingAction(
         this(kind, description, command, failover, /* onlyExplains= */ false);
     }
 
+    public FindingAction withDescription(String text) {
+        return new FindingAction(kind, text, command, failover, onlyExplains);
+    }
+
     /** Selects the button that the web UI shows. */
     public enum Kind {
         ACKNOWLEDGE,
@@ -24,6 +28,7 @@ public record FindingAction(
         ENABLE_RECOVERIES,
         END_DOWNTIME,
         REJOIN,
+        REJOIN_ALL,
         EXPORT_TRANSACTIONS,
         START_REPLICATION,
         SET_READ_ONLY,

@@ -209,6 +209,20 @@ public enum FindingCode {
         };
     }
 
+    /** Whether this is a warning that a server lacks the primary's data, which often causes the cluster's other warnings. */
+    public boolean isAboutData() {
+        return switch (this) {
+            case SERVER_LEFT_BEHIND,
+                    SERVER_REPLACED,
+                    ERRANT_TRANSACTIONS,
+                    DATA_ERROR,
+                    COPY_FAILED,
+                    REPLICATION_STOPPED,
+                    REPLICA_WRITABLE -> true;
+            default -> false;
+        };
+    }
+
     public boolean isAboutService() {
         return compareTo(NO_QUORUM) >= 0;
     }

@@ -9,7 +9,8 @@ public enum JobKind {
     TAKEOVER,
     EVACUATE,
     ROLLING_RESTART,
-    DRILL;
+    DRILL,
+    REJOIN_ALL;
 
     /** Such as {@code rolling-restart}. */
     public String apiName() {

@@ -11,8 +11,10 @@ import java.util.Optional;
  * @param planId changes when the clusters or their steps change
  * @param problems what is wrong with the request itself; if there are any, no cluster was planned
  * @param clusters the selected clusters that have work or obstacles, by alias
+ * @param erases whether the job discards data, and so starts only with this plan's ID
  */
-public record JobPreview(JobRequest request, String planId, List<String> problems, List<Entry> clusters) {
+public record JobPreview(
+        JobRequest request, String planId, List<String> problems, List<Entry> clusters, boolean erases) {
 
     /** Short, because one log entry holds the reasons of all clusters. */
     private static final int MAX_SKIP_REASON_LENGTH = 250;

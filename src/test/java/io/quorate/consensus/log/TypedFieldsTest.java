@@ -76,7 +76,8 @@ class TypedFieldsTest {
                         JobRequest.of(JobKind.DRILL, List.of(clusterId), Map.of()),
                         "",
                         List.of(),
-                        List.of(new JobPreview.Entry(work, List.of(), List.of())))
+                        List.of(new JobPreview.Entry(work, List.of(), List.of())),
+                        /* erases= */ false)
                 .toJob("", requestId, NOW);
     }
 

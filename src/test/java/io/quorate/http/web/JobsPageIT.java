@@ -84,7 +84,8 @@ class JobsPageIT {
                 request,
                 "p1",
                 List.of(),
-                request.clusterIds().contains("c2") ? List.of(payments, shop) : List.of(shop));
+                request.clusterIds().contains("c2") ? List.of(payments, shop) : List.of(shop),
+                /* erases= */ false);
     }
 
     private Job storedJob() {

@@ -21,6 +21,11 @@ public interface JobDefinition {
         return List.of();
     }
 
+    /** Whether the step discards data. Its arguments then say which, and the job starts only with the ID of its plan. */
+    default boolean erases(JobStep step) {
+        return false;
+    }
+
     /**
      * Runs a step, and blocks until it has ended. Not called for {@link JobStep#TAKEOVER}. The next leader, or a resume,
      * calls this method again for a step that may be partly or fully done, so it must check what is left to do.

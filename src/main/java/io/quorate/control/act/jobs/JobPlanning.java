@@ -82,7 +82,12 @@ public final class JobPlanning {
                     List.of("the job has " + steps + " steps, and the limit is " + JobRegistry.MAX_STEPS_PER_JOB
                             + "; select fewer clusters"));
         }
-        return new JobPreview(request, planId(request, entries), List.of(), entries);
+        return new JobPreview(
+                request,
+                planId(request, definition, entries),
+                List.of(),
+                entries,
+                entries.stream().flatMap(entry -> entry.work().steps().stream()).anyMatch(definition::erases));
     }
 
     /** Whether the scheduled job could run on the cluster, if nothing changes before its time. Queries no server. */
@@ -101,7 +106,7 @@ public final class JobPlanning {
     }
 
     private static JobPreview invalid(JobRequest request, List<String> problems) {
-        return new JobPreview(request, "", problems, List.of());
+        return new JobPreview(request, "", problems, List.of(), /* erases= */ false);
     }
 
     private List<ClusterView> select(JobRequest request, List<String> problems) {
@@ -132,7 +137,9 @@ public final class JobPlanning {
             return Optional.empty();
         }
         List<Finding> findings = services.findings().apply(view);
+        boolean dependsOnFindings = plan.steps().stream().anyMatch(StepCheck::isHeldUpByFindings);
         List<Finding> warnings = findings.stream()
+                .filter(_ -> dependsOnFindings)
                 .filter(finding -> finding.effectiveSeverity() == FindingSeverity.WARNING)
                 .toList();
         JobCluster work = JobCluster.planned(
@@ -180,7 +187,7 @@ public final class JobPlanning {
     }
 
     /** A digest of everything that the operator agrees to: the clusters, their steps and the accepted warnings. */
-    private static String planId(JobRequest request, List<JobPreview.Entry> entries) {
+    private static String planId(JobRequest request, JobDefinition definition, List<JobPreview.Entry> entries) {
         StringBuilder text = new StringBuilder(request.kind().name()).append(request.parameters());
         entries.stream()
                 .filter(entry -> !entry.isBlocked())
@@ -189,7 +196,10 @@ public final class JobPlanning {
                     text.append('\n').append(List.of(work.clusterId(), work.primary(), work.acceptedFindings()));
                     work.steps()
                             .forEach(step -> text.append(List.of(step.type(), step.server()))
-                                    .append(String.join(",", step.arguments().keySet())));
+                                    .append(
+                                            definition.erases(step)
+                                                    ? step.arguments()
+                                                    : step.arguments().keySet()));
                 });
         return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8))
                 .toString()

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record JobDocument(
         long id,
 
-        @ApiDoc("One of takeover, rolling-restart, evacuate and drill.")
+        @ApiDoc("One of takeover, rolling-restart, evacuate, drill and rejoin-all.")
         String kind,
 
         @ApiDoc("What the job does, such as 'rolling upgrade to 8.4'.")
@@ -227,6 +227,7 @@ public record JobDocument(
                         .or(() -> request.parameter("dataCenter").map(name -> "evacuation of data center " + name))
                         .orElse("evacuation");
             case DRILL -> "drill";
+            case REJOIN_ALL -> "rejoin of all servers";
         };
     }
 

@@ -15,6 +15,10 @@ public record JobPlanDocument(
         String title,
         boolean canStart,
         @ApiDoc("Why the job cannot start; null if it can.") Optional<String> refusal,
+
+        @ApiDoc("Whether the job discards data. It then starts only with the plan's ID.")
+        boolean erases,
+
         int concurrency,
         @ApiDoc("Null if the job would start at once.") Optional<JobStartTime> schedule,
 
@@ -40,6 +44,7 @@ public record JobPlanDocument(
                 JobDocument.title(preview.request()),
                 preview.canStart(),
                 preview.refusal(),
+                preview.erases(),
                 preview.request().concurrency(),
                 preview.request().schedule().map(JobStartTime::of),
                 preview.clusters().stream()

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 @ApiDoc("A request to start a job.")
 public record JobRequestDocument(
-        @ApiDoc("One of takeover, rolling-restart, evacuate and drill.")
+        @ApiDoc("One of takeover, rolling-restart, evacuate, drill and rejoin-all.")
         String kind,
 
         @ApiDoc("Each entry is a cluster's alias, name or server, an alias pattern such as shop-*, or alias~=REGEX."
@@ -16,8 +16,9 @@ public record JobRequestDocument(
         @ApiDoc("Only the clusters in which a server has these tags: name, name=value or ~name, separated by commas.")
         Optional<String> tag,
 
-        @ApiDoc("For takeover and drill: target. For rolling-restart: version, target, back, warmUpSeconds and"
-                + " timeoutSeconds. For evacuate: host, dataCenter, or back with the ID of an earlier evacuation.")
+        @ApiDoc(
+                "For takeover and drill: target. For rejoin-all: discardErrant. For rolling-restart: version, target, back, warmUpSeconds and"
+                        + " timeoutSeconds. For evacuate: host, dataCenter, or back with the ID of an earlier evacuation.")
         Optional<Map<String, String>> parameters,
 
         @ApiDoc("The start time with its zone, such as '2030-03-01 03:00 Europe/Berlin' or '2030-03-01T02:00Z'."

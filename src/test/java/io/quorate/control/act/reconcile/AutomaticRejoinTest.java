@@ -57,7 +57,7 @@ class AutomaticRejoinTest {
     private final List<String> requestedOperations = new ArrayList<>();
     private Function<OperationRequest, OperationReport> operationResult = AutomaticRejoinTest::successReport;
     private Function<OperationRequest, OperationReport> dryRunResult = request -> new OperationReport.Previewed(
-            request.operation(), new Preview("id", "", List.of(), "", Map.of(), List.of()));
+            request.operation(), new Preview("id", "", List.of(), "", Map.of(), List.of()), Optional.empty());
     private Instant now = Topologies.NOW.plusSeconds(60);
     private Topology topology = Topologies.parse(OLD_PRIMARY_RETURNED, now);
     private final Reconciler reconciler = newReconciler(RejoinMode.ATTACH);

@@ -2,7 +2,9 @@ package io.quorate.control.act.gate.erase;
 
 import io.quorate.base.text.Plurals;
 import io.quorate.model.Instance;
+import io.quorate.model.copy.DataAtStake;
 import io.quorate.model.copy.ErasePermit;
+import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.rewind.Reversal;
 import io.quorate.model.rewind.Reversal.TableEffect;
 import java.util.ArrayList;
@@ -30,6 +32,15 @@ public record ErasurePreview(Erasure erasure, ErasureFacts facts) {
                         .filter(unique -> !unique.isEmpty())
                         .map(unique -> ", with " + unique.describe())
                         .orElse("");
+    }
+
+    /** Unknown GTIDs count as a divergence. */
+    public DataAtStake dataAtStake() {
+        Instance server = facts.server();
+        UniqueTransactions unique =
+                UniqueTransactions.of(facts).orElse(new UniqueTransactions(OracleGtidSet.empty(), true));
+        return DataAtStake.of(
+                server, server.executedGtids().orElse(OracleGtidSet.empty()), unique.gtids(), unique.hasDiverged());
     }
 
     public List<String> risks() {

@@ -10,6 +10,7 @@ import io.quorate.model.LosslessEnd;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversal;
+import io.quorate.model.rewind.RewindRequirements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,21 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
         }
         return reversal.isUndone() && !wasUndoSent(reversal)
                 ? refuse("its rows do not match its binary log")
+                : Optional.empty();
+    }
+
+    /** The obstacles that show without reading the binary logs. */
+    Optional<Refusal> forecast() {
+        if (!erasure.isRewind()) {
+            return Optional.empty();
+        }
+        if (!RewindRequirements.isSupported(planned.server().version())) {
+            return refuse("its version does not allow that");
+        }
+        return UniqueTransactions.of(planned)
+                        .filter(unique -> !unique.hasDiverged())
+                        .isEmpty()
+                ? refuse("its errant transactions are not known by GTID")
                 : Optional.empty();
     }
 
@@ -112,7 +128,9 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
         if (!wereNeverAcknowledged()) {
             doubts.add("clients may have seen its errant transactions succeed");
         }
-        List<InstanceKey> replicas = planned.rewind().orElseThrow().replicasLeftBehind();
+        List<InstanceKey> replicas = planned.rewind().orElseThrow().replicasLeftBehind().stream()
+                .filter(replica -> !planned.context().leavingServers().contains(replica))
+                .toList();
         if (!replicas.isEmpty()) {
             doubts.add(replicas + " may have its errant transactions too, which no GTID would show once it has been the"
                     + " primary again");

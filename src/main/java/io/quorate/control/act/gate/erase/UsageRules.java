@@ -101,7 +101,7 @@ record UsageRules(Erasure erasure, ErasureFacts facts, boolean isLastCheck) {
             return Optional.of(new Refusal(
                             mayBeReaders ? RefusalCode.TOPOLOGY_CHANGED : RefusalCode.WRONG_STATE,
                             replicas + " replicate from " + erasure.server() + " and would lose their source",
-                            "relocate them first")
+                            isReturning() ? "run rejoin-all, which returns them first" : "relocate them first")
                     .because(Cause.HAS_REPLICAS.of(erasure.server(), replicas.size())));
         }
         // A connection that the probe has not identified as a reader may belong to a replica.
@@ -142,6 +142,9 @@ record UsageRules(Erasure erasure, ErasureFacts facts, boolean isLastCheck) {
     }
 
     private boolean hasChannelToServer(Member member) {
+        if (facts.context().leavingServers().contains(member.key())) {
+            return false;
+        }
         return facts.context()
                         .topology()
                         .sourceOf(member.key())

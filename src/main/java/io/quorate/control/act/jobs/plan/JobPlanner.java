@@ -6,7 +6,7 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
 import java.util.List;
 
-/** Plans one kind of job. Implementations are pure functions. */
+/** Plans one kind of job. Implementations change nothing. */
 public interface JobPlanner {
 
     /** The names of the parameters that this kind accepts. A request with any other parameter is refused. */

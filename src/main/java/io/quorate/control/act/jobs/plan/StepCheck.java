@@ -32,11 +32,9 @@ public final class StepCheck {
     public static Verdict check(
             ClusterSnapshot cluster, JobCluster work, List<Finding> findings, Set<InstanceKey> unconfirmed) {
         JobStep step = work.steps().get(work.nextStep().orElseThrow());
-        // No finding holds up the return of a server, because the cluster may need that server to recover.
         return checkPrimary(cluster, work, step)
                 .and(() -> refuseFirst(findings.stream()
-                        .filter(finding ->
-                                step.effect() != JobStep.Effect.RETURNS_SERVER && isUnexpected(finding, work))
+                        .filter(finding -> isHeldUpByFindings(step) && isUnexpected(finding, work))
                         .map(StepCheck::describe)))
                 .and(() -> checkSpares(cluster, work, step, unconfirmed));
     }
@@ -51,6 +49,11 @@ public final class StepCheck {
                         work.steps().stream().flatMap(step -> planner.obstacles(request, cluster, step).stream())))
                 .and(() -> refuseFirst(work.firstTakeover().stream()
                         .flatMap(step -> new TakeoverTargets(cluster).refusals(step).stream())));
+    }
+
+    /** No finding holds up the return of a server, because the cluster may need that server to recover. */
+    public static boolean isHeldUpByFindings(JobStep step) {
+        return step.effect() != JobStep.Effect.RETURNS_SERVER;
     }
 
     /** A preview lists all obstacles, but a step stops for the first one. */

@@ -23,6 +23,7 @@ import java.util.Set;
  * @param failoverStartedAt for an operation that rejoins a server, the start time of the failover that left the server
  *     out of its cluster
  * @param ownChannel the channel to restore on the server of a copy, or of a rejoin after a failed copy
+ * @param leavingServers in a dry run for a job, the replicas that the job stops or moves before this operation
  */
 public record PlanContext(
         Topology topology,
@@ -31,7 +32,8 @@ public record PlanContext(
         EquivalentCoordinates equivalentCoordinates,
         Set<InstanceKey> offlineModeServers,
         Optional<Instant> failoverStartedAt,
-        Optional<ChannelSetup> ownChannel) {
+        Optional<ChannelSetup> ownChannel,
+        Set<InstanceKey> leavingServers) {
 
     public PlanContext {
         offlineModeServers = Set.copyOf(offlineModeServers);
@@ -45,7 +47,15 @@ public record PlanContext(
             EquivalentCoordinates equivalentCoordinates,
             Set<InstanceKey> offlineModeServers,
             Optional<Instant> failoverStartedAt) {
-        this(topology, policy, now, equivalentCoordinates, offlineModeServers, failoverStartedAt, Optional.empty());
+        this(
+                topology,
+                policy,
+                now,
+                equivalentCoordinates,
+                offlineModeServers,
+                failoverStartedAt,
+                Optional.empty(),
+                Set.of());
     }
 
     /** Creates a context without servers in offline mode. */

@@ -1,5 +1,7 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ServerConnections;
@@ -12,6 +14,7 @@ import io.quorate.model.ServerRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.copy.CopySource;
 import io.quorate.model.copy.PendingCopy;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +31,25 @@ record CopyDoubts(OperationServices services) {
                         || hasPrimaryRestarted(recorded, copy.request().startedAt(), source))
                 .map(recorded -> IncompleteData.of(IncompleteData.Cause.DIVERGED))
                 .or(() -> recordOf(copy.donor()).get(IncompleteData.class));
+    }
+
+    /** Removes the record of a gap in the data that the copy has replaced. A filter and an operator's mark still apply. Blocks. */
+    Optional<RecordChange> endOfGap(PendingCopy copy, InstanceKey recipient) {
+        return recordOf(recipient)
+                .get(IncompleteData.class)
+                .flatMap(IncompleteData::gap)
+                .filter(_ -> hasRestartedSince(recipient, copy.request().startedAt()))
+                .flatMap(_ -> RecordChange.remove(recipient, recordOf(recipient), IncompleteData.class));
+    }
+
+    /** A diverged server already has the donor's GTIDs, so they do not prove that a hook has replaced its data. */
+    private boolean hasRestartedSince(InstanceKey server, Instant time) {
+        try (ServerGateway gateway = services.gateways().forOperations(server)) {
+            Duration uptime = gateway.probe().uptime();
+            return uptime.compareTo(Duration.between(time, services.tasks().instant())) <= 0;
+        } catch (ServerException e) {
+            return false;
+        }
     }
 
     /** Replaces the recipient's data error with the donor's. A copy of the primary cannot differ from the primary. */

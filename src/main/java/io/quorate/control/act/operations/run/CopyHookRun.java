@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.model.Discard;
 import io.quorate.model.Instance;
 import io.quorate.model.copy.ErasePermit;
@@ -22,12 +23,14 @@ final class CopyHookRun extends RejoinRun {
 
     @Override
     Optional<Refusal> checkPlan() {
-        return services.copyHooks().areConfigured(operation)
-                ? super.checkPlan()
-                : Optional.of(new Refusal(
-                        RefusalCode.CANNOT_REPLICATE,
-                        operation.server() + " has no clone plugin, and no hook is configured to copy the data",
-                        "set CopyProcesses"));
+        return services.copyHooks().areConfigured(operation) ? super.checkPlan() : Optional.of(missingHooks(operation));
+    }
+
+    static Refusal missingHooks(Provisioning copy) {
+        return new Refusal(
+                RefusalCode.CANNOT_REPLICATE,
+                copy.server() + " has no clone plugin, and no hook is configured to copy the data",
+                "set CopyProcesses");
     }
 
     /** The hooks may find that an earlier attempt has finished the copy, which is then older than the donor's data. */

@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
@@ -308,12 +309,16 @@ final class CopyTracker {
     private boolean inheritDoubts(PendingCopy copy) {
         CopyDoubts doubts = new CopyDoubts(services);
         return copy.isRewind()
-                || (doubts.of(copy, source()).stream()
-                                .allMatch(doubt ->
+                || (doubts.of(copy, source())
+                                .map(doubt ->
                                         await(records().put(server(), doubt)).isDone())
-                        && doubts.dataErrorChange(copy.donor(), server()).stream()
-                                .allMatch(change ->
-                                        await(services.log().propose(change)).isDone()));
+                                .orElseGet(() -> commit(doubts.endOfGap(copy, server())))
+                        && commit(doubts.dataErrorChange(copy.donor(), server())));
+    }
+
+    private boolean commit(Optional<RecordChange> change) {
+        return change.stream()
+                .allMatch(found -> await(services.log().propose(found)).isDone());
     }
 
     /** A permit that has lapsed is never used again. */

@@ -60,7 +60,7 @@ final class DataChecks {
         return Optional.empty();
     }
 
-    private static boolean fetchesOwnTransactions(Plan plan, InstanceKey server) {
+    static boolean fetchesOwnTransactions(Plan plan, InstanceKey server) {
         return plan.steps().stream()
                 .anyMatch(step -> step instanceof ChannelStep.StartUntilGtids
                         && step.key().equals(server));

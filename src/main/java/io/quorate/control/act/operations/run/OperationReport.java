@@ -7,6 +7,7 @@ import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.Prediction;
 import io.quorate.control.act.operations.plan.Preview;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.DataAtStake;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -25,8 +26,13 @@ public sealed interface OperationReport {
     /** Nothing was changed. */
     record Refused(Operation operation, PlanningResult.Refusal refusal) implements OperationReport {}
 
-    /** The result of a dry run. */
-    record Previewed(Operation operation, Preview preview) implements OperationReport {}
+    /**
+     * The result of a dry run.
+     *
+     * @param dataAtStake empty if the plan erases nothing
+     */
+    record Previewed(Operation operation, Preview preview, Optional<DataAtStake> dataAtStake)
+            implements OperationReport {}
 
     /** An internal error or a shutdown interrupted the operation. The state of the servers is unknown. */
     record InterruptedRun(Operation operation, String reason) implements OperationReport {

@@ -5,7 +5,6 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Claims;
-import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.gate.Readings;
 import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.gate.erase.Erasure;
@@ -26,26 +25,20 @@ import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
-import io.quorate.control.act.operations.plan.move.Compatibility;
 import io.quorate.control.act.operations.plan.provision.InterruptedResetCheck;
 import io.quorate.model.ChannelSetup;
-import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.Verdict;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +57,7 @@ final class OperationRun {
     private final OperationRequest request;
     private final Operation operation;
     private final OperationServices services;
+    private final PlanContexts contexts;
     private final Tasks tasks;
     private final SharedState shared;
     private final StepGuard leaderAndShutdownGuard;
@@ -88,6 +82,7 @@ final class OperationRun {
         this.request = request;
         this.operation = request.operation();
         this.services = services;
+        this.contexts = new PlanContexts(operation, request.leavingServers(), services);
         this.tasks = services.tasks();
         this.shared = shared;
         this.leaderAndShutdownGuard = shared.shutdownGuard().and(LeaderLease.acquire(services.log()));
@@ -132,8 +127,7 @@ final class OperationRun {
             if (earlierReport.isPresent()) {
                 return earlierReport.get();
             }
-            Topology knownTopology =
-                    Compatibility.merge(ClusterScope.clustersOf(operation.namedServers(), services.view()::clusterOf));
+            Topology knownTopology = contexts.knownTopology();
             OperationScope scope = scopeIn(knownTopology);
             Optional<Refusal> lockRefusal = lock(knownTopology, scope);
             if (lockRefusal.isPresent()) {
@@ -251,32 +245,7 @@ final class OperationRun {
     }
 
     private PlanContext contextOf(Topology probedTopology) {
-        return new PlanContext(
-                probedTopology,
-                services.policy(),
-                tasks.instant(),
-                services.equivalences(),
-                rejoiningServersInOfflineMode(),
-                failoverStartTime(),
-                ownChannel);
-    }
-
-    private Optional<Instant> failoverStartTime() {
-        RecoveryHistory history = services.log().state().recoveries();
-        return operation.rejoiningServer().flatMap(history.serverStatuses()::of).flatMap(history::failoverStart);
-    }
-
-    /** Contains the rejoining server if a recovery enabled its {@code offline_mode}, and is empty otherwise. */
-    private Set<InstanceKey> rejoiningServersInOfflineMode() {
-        RecoveryHistory history = services.log().state().recoveries();
-        return operation
-                .rejoiningServer()
-                .filter(key -> history.serverStatuses()
-                        .of(key)
-                        .filter(status -> status.has(ServerStatus.Flag.OFFLINE_MODE))
-                        .isPresent())
-                .stream()
-                .collect(Collectors.toSet());
+        return contexts.of(probedTopology, ownChannel);
     }
 
     private static PlanningResult checkLocks(PlanningResult.Ready ready, OperationScope scope) {
@@ -316,7 +285,10 @@ final class OperationRun {
         Previews.PreviewWithStates previewWithStates =
                 shared.previews().create(operation, ready, erasure.map(ErasureRun::preview), probedTopology, scope);
         shared.previews().store(previewWithStates);
-        return new OperationReport.Previewed(operation, previewWithStates.preview());
+        return new OperationReport.Previewed(
+                operation,
+                previewWithStates.preview(),
+                erasure.map(run -> run.preview().dataAtStake()));
     }
 
     private OperationReport execute(

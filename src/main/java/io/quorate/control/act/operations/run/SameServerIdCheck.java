@@ -17,6 +17,7 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,22 @@ final class SameServerIdCheck {
         GtidSet skippedGtids = missing instanceof MariaDbGtidSet mariaDbGtids
                 ? skippedGtidsOnMariaDb(replica, replicaExecuted, mariaDbGtids)
                 : skippedGtidsOnMySql(replica, source, (OracleGtidSet) missing);
+        return refusalFor(skippedGtids, replica, source);
+    }
+
+    /** Without the binary logs, which alone show the server ID of a server that is gone. */
+    static Optional<Refusal> forecast(Instance replica, Instance source) {
+        return replica.executedGtids()
+                .flatMap(executed -> source.executedGtids()
+                        .map(all -> all.subtract(executed))
+                        .map(missing -> missing instanceof MariaDbGtidSet mariaDbGtids
+                                ? skippedGtidsOnMariaDb(replica, executed, mariaDbGtids)
+                                : UnreplicatedTransactions.writtenBy(
+                                        missing, replica.serverUuid(), replica.serverId())))
+                .flatMap(skipped -> refusalFor(skipped, replica, source));
+    }
+
+    private static Optional<Refusal> refusalFor(GtidSet skippedGtids, Instance replica, Instance source) {
         return skippedGtids.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Refusal(

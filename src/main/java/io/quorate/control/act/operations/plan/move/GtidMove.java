@@ -13,6 +13,7 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,29 @@ record GtidMove(Replica replica, Instance source) {
                 .check(move -> MoveChecks.checkUniqueIdentity(planContext, replica.instance(), source))
                 .check(move -> checkGtidCompatible(replica, source))
                 .check(move -> MoveChecks.checkNotPurged(replica, source))
+                .check(move -> checkNotRejected(planContext, replica, source))
                 .check(move -> RelayLogLossCheck.check(planContext.topology(), replica, source.key()));
+    }
+
+    /** A MariaDB source rejects a replica whose position it has never had. */
+    private static Optional<Refusal> checkNotRejected(PlanContext planContext, Replica replica, Instance source) {
+        return lostTransactions(planContext, replica, source)
+                .filter(_ -> replica.positioning() == Positioning.MARIADB_GTID);
+    }
+
+    /** Describes what a replica has from a former primary, and its new source lacks. Probes compare it only with its own source. */
+    private static Optional<Refusal> lostTransactions(PlanContext planContext, Replica replica, Instance source) {
+        if (!MoveChecks.isLeftBehind(planContext, replica.key()) || source.isReadOnly() || source.isReplica()) {
+            return Optional.empty();
+        }
+        return replica.instance()
+                .executedGtids()
+                .flatMap(own -> source.executedGtids().map(held -> UnreplicatedTransactions.of(own, held)))
+                .filter(lost -> !lost.isEmpty())
+                .map(lost -> new Refusal(
+                        RefusalCode.ERRANT_TRANSACTIONS,
+                        replica.key() + " has transactions that " + source.key() + " never had: " + lost.toLine(),
+                        "run rejoin-all, which rewinds or rebuilds it"));
     }
 
     /** Whether the replica uses GTID positioning and the source supports the same kind of GTID. */
@@ -113,8 +136,10 @@ record GtidMove(Replica replica, Instance source) {
                         replica.key(), replica.channel().name(), policy.replicaTimeout()));
     }
 
-    List<String> risks(OperationPolicy policy) {
+    List<String> risks(PlanContext planContext) {
+        OperationPolicy policy = planContext.policy();
         List<String> risks = new ArrayList<>();
+        lostTransactions(planContext, replica, source).map(Refusal::message).ifPresent(risks::add);
         risks.addAll(Risks.ofStoppedThreads(replica));
         risks.addAll(Risks.ofVersions(replica.instance(), source));
         if (replica.instance().gtid().hasErrant()) {

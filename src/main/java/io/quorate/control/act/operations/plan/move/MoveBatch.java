@@ -55,7 +55,7 @@ final class MoveBatch {
                 .requireReplica(replica)
                 .then(probedReplica -> GtidMove.check(planContext, probedReplica, source));
         move.value().ifPresent(validMove -> {
-            risks.addAll(validMove.risks(planContext.policy()));
+            risks.addAll(validMove.risks(planContext));
             add(validMove.steps(planContext.policy(), FailurePolicy.MARK_LOST));
         });
         move.refusal().ifPresent(refusal -> skip(replica, refusal));

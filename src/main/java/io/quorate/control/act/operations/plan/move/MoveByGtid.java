@@ -37,6 +37,6 @@ public record MoveByGtid(InstanceKey replica, InstanceKey below) implements Sing
         return new PlanningResult.Ready(
                 Plan.of(Stage.of(
                         "Place " + key + " below " + source, move.steps(planContext.policy(), FailurePolicy.ABORT))),
-                Prediction.of(key, source).withRisks(move.risks(planContext.policy())));
+                Prediction.of(key, source).withRisks(move.risks(planContext)));
     }
 }

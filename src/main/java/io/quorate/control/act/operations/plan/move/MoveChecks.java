@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.control.act.operations.plan.ReplicationCompatibility.Reason;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -170,5 +171,13 @@ final class MoveChecks {
                         () -> Optional.of(
                                 Refusal.of(RefusalCode.REPLICATION_LAG, "the lag of " + replica.key() + " is unknown")
                                         .because(Cause.LAG_UNKNOWN.of(replica.key()))));
+    }
+
+    /** Whether a recovery has left the top server of this replica's topology behind. */
+    public static boolean isLeftBehind(PlanContext planContext, InstanceKey replica) {
+        return planContext.topology().roots().stream()
+                .filter(root -> planContext.topology().isAncestor(root.key(), replica))
+                .flatMap(root -> root.annotations().ownDowntimeAt(planContext.now()).stream())
+                .anyMatch(Downtime::isLostInRecovery);
     }
 }

@@ -98,7 +98,13 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                 planContext
                         .requireReachable(server)
                         .check(Replica::checkNotGroupSecondary)
-                        .check(rejoiningServer -> checkNotReplicating(rejoiningServer, remedyIfReplicating)),
+                        .check(rejoiningServer -> planContext.leavingServers().contains(server)
+                                ? Optional.empty()
+                                : checkNotReplicating(
+                                        rejoiningServer,
+                                        MoveChecks.isLeftBehind(planContext, server)
+                                                ? "a failover has left that source behind, so run rejoin-all, which returns both in the right order"
+                                                : remedyIfReplicating)),
                 planContext);
     }
 
@@ -363,7 +369,9 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             risks.add("scheduled events " + runningEvents + " stay enabled on " + server
                     + " and may write errant transactions");
         }
-        int replicas = planContext.replicasOf(server).size();
+        long replicas = planContext.replicasOf(server).stream()
+                .filter(replica -> !planContext.leavingServers().contains(replica.key()))
+                .count();
         if (replicas > 0) {
             risks.add(Plurals.of(replicas, "replica") + " of " + server + " will rejoin with it");
         }
