@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DrillTest {
 
@@ -56,6 +57,29 @@ class DrillTest {
 
     private static void assertPrimary(Simulation sim, String host) {
         assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server(host));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"db2", "db1"})
+    void aTakeoverThatOutlastsTheCancellationIsDone(String target) {
+        Simulation.run(sim -> {
+            SimJobs jobs = new SimJobs(sim);
+            long id = jobs.start(setUp(sim)).id();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE
+                                    && statement.server() == sim.server(target),
+                            () -> {
+                                var _ = sim.fork("operator", () -> jobs.cancel(id));
+                            });
+
+            Job job = jobs.awaitRest(id);
+
+            sim.settle();
+            assertPrimary(sim, target);
+            assertThat(job.clusters().getFirst().expectedPrimary()).isEqualTo(sim.key(target));
+            assertThat(result(job).verdict()).isEqualTo(DrillResult.Verdict.INCOMPLETE);
+        });
     }
 
     @ParameterizedTest

@@ -138,7 +138,10 @@ final class ClusterWorker {
         while (context.runningRecovery().filter(RecoveryRecord::isPlanned).isPresent() && !deadline.isExpired()) {
             context.sleep(JobClusterContext.POLL_INTERVAL);
         }
-        if (!step.type().equals(JobStep.TAKEOVER)) {
+        // A step of another type has more to do after its takeover, unless the job is cancelled.
+        if (!step.type().equals(JobStep.TAKEOVER)
+                && (step.effect() != JobStep.Effect.PROMOTES_SERVER
+                        || context.job().state() != JobState.CANCELLING)) {
             return false;
         }
         StepAttempt attempt = new StepAttempt(assignment, index, step.progress().attempts());
