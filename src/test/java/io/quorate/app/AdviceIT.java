@@ -374,8 +374,8 @@ class AdviceIT {
         start(durability);
         shop.db(2).execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE stray", "SET GLOBAL super_read_only = 1");
 
-        JsonNode finding = shop.awaitAdvice(ERRANT_TRANSACTIONS, "export-transactions db2:3306");
-        assertThat(shop.run(finding.at("/action/command").asText())).contains("stray");
+        JsonNode finding = shop.awaitAdvice(ERRANT_TRANSACTIONS, "rejoin-all shop");
+        assertThat(shop.run("export-transactions db2:3306")).contains("stray");
         shop.run("gtid-errant-inject-empty db2:3306");
 
         shop.awaitEnd(ERRANT_TRANSACTIONS, finding);

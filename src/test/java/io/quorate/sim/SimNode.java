@@ -9,7 +9,6 @@ import io.quorate.app.settings.PeerSettingsMapper;
 import io.quorate.app.settings.ProbeSettingsMapper;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.PublishingKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.audit.Audit;
@@ -170,7 +169,7 @@ public final class SimNode {
                 Optional.empty(),
                 recoveryServices.audit());
         return new Services(
-                ports.withFindings(new LiveFindings(ports, () -> findingSettings(configuration))),
+                ports.withFindings(new LiveFindings(ports, () -> FindingSettings.DEFAULTS)),
                 new Services.Options(
                         InstanceKey.DEFAULT_PORT,
                         Duration.ZERO,
@@ -323,15 +322,5 @@ public final class SimNode {
     void crash() {
         tasks.crash();
         gateways.closeAll();
-    }
-
-    private static FindingSettings findingSettings(Configuration configuration) {
-        FindingSettings defaults = FindingSettings.DEFAULTS;
-        return new FindingSettings(
-                defaults.thresholds(),
-                defaults.isExcludedFromProblems(),
-                defaults.topologyUser(),
-                defaults.hasWriteProbe(),
-                hookSet -> configuration.hasHooks(HookPoint.COPY, hookSet));
     }
 }

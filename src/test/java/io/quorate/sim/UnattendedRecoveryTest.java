@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.DurabilityKeys;
@@ -333,7 +334,7 @@ class UnattendedRecoveryTest {
 
     @ParameterizedTest
     @CsvSource({"MYSQL, false, true", "MARIADB, true, true", "MARIADB, false, false"})
-    void aRebuildIsAdvisedWhereItCanRun(Flavor flavor, boolean hasCopyHook, boolean isAdvised) {
+    void withoutAnExportDirectoryACopyIsAdvisedWhereItCanRun(Flavor flavor, boolean hasCopyHook, boolean canCopy) {
         Consumer<Simulation> settings = hasCopyHook ? SimCopyHook::installTrusting : sim -> {};
         run(flavor, List.of("", "", ""), settings, script -> {
             Simulation sim = script.sim();
@@ -345,8 +346,11 @@ class UnattendedRecoveryTest {
             assertThat(findings(sim, "db2").filter(finding -> finding.is(FindingCode.ERRANT_TRANSACTIONS)))
                     .singleElement()
                     .satisfies(finding -> assertThat(finding.action().command())
-                            .isEqualTo(Optional.of("quorate-client rebuild db1:3306 --erase")
-                                    .filter(command -> isAdvised)));
+                            .get(STRING)
+                            .matches(
+                                    canCopy
+                                            ? "quorate-client rejoin-all .* --discard-errant"
+                                            : "quorate-client export-transactions db1:3306"));
         });
     }
 

@@ -4,7 +4,6 @@ import akka.actor.typed.ActorSystem;
 import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.ProcessKeys;
 import io.quorate.config.keys.TopologyKeys;
 import io.quorate.control.act.operations.plan.OperationPolicy;
@@ -51,7 +50,6 @@ final class FindingsSetup {
                 OperationPolicy.thresholds(configuration),
                 key -> ignoredHosts.stream().anyMatch(pattern -> pattern.isFoundIn(key.toString())),
                 configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER),
-                settings -> policies.forCluster(settings).hasWriteProbe(),
-                hookSet -> configuration.hasHooks(HookPoint.COPY, hookSet));
+                settings -> policies.forCluster(settings).hasWriteProbe());
     }
 }

@@ -90,14 +90,12 @@ final class Actions {
         return command(Kind.SHOW_READINESS, description, "policy", argument(cluster), "set", new Option(assignment));
     }
 
-    static FindingAction rebuild(InstanceKey server, boolean mayRewind) {
+    static FindingAction exportTransactions(InstanceKey server) {
         return command(
-                Kind.SHOW_SERVER,
-                "Rebuild the server. That exports the transactions, and replaces all its data."
-                        + (mayRewind ? " If rejoin --rewind accepts the transactions, it needs no copy." : ""),
-                "rebuild",
-                server,
-                new Option("--erase"));
+                Kind.EXPORT_TRANSACTIONS,
+                "Export the transactions and review them before you repair or rebuild the server.",
+                "export-transactions",
+                server);
     }
 
     /** @param erases whether the finding's server, or any server for a finding of the cluster, needs a rewind or a copy */

@@ -62,9 +62,6 @@ record ClusterFacts(
         /** Whether automatic failover is on, and includes a primary with a full disk. */
         boolean replacesPrimaryThatCannotWrite();
 
-        /** Whether the policy is {@code onReturn=rewind}. */
-        boolean rewindsOnReturn();
-
         Optional<RewindForecast> rewind();
 
         /** What happens about the server's current diagnosis; empty if the server has none. */

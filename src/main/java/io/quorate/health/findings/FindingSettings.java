@@ -11,15 +11,13 @@ import java.util.function.Predicate;
  * @param isExcludedFromProblems whether {@code ProblemIgnoreHostnameFilters} matches a server
  * @param topologyUser {@code MySQLTopologyUser}, for the suggested {@code GRANT} statement
  * @param hasWriteProbe whether a cluster with these policy settings has the write probe
- * @param hasCopyHooks whether a cluster with this hook set has {@code CopyProcesses}
  */
 public record FindingSettings(
         Thresholds thresholds,
         Predicate<InstanceKey> isExcludedFromProblems,
         String topologyUser,
-        Predicate<Map<String, String>> hasWriteProbe,
-        Predicate<String> hasCopyHooks) {
+        Predicate<Map<String, String>> hasWriteProbe) {
 
     public static final FindingSettings DEFAULTS =
-            new FindingSettings(Thresholds.DEFAULTS, key -> false, "quorate", settings -> false, hookSet -> false);
+            new FindingSettings(Thresholds.DEFAULTS, key -> false, "quorate", settings -> false);
 }

@@ -25,8 +25,7 @@ final class LeftBehindRules {
     static List<DraftFinding> evaluate(ClusterFacts facts, LeftBehindServers.Server server) {
         List<DraftFinding> unacknowledged = UnacknowledgedTransactions.findings(facts, server);
         List<DraftFinding> errant = unacknowledged.isEmpty() && !server.isReplaced()
-                ? ServerRules.errantTransactions(facts, server.member()).stream()
-                        .toList()
+                ? ErrantFindings.of(facts, server.member()).stream().toList()
                 : unacknowledged;
         DraftFinding state = state(facts, server);
         // A server with errant transactions cannot rejoin, so the suggestion to rejoin is left out.

@@ -345,11 +345,6 @@ public final class LiveFindings implements FindingQueries {
         }
 
         @Override
-        public boolean rewindsOnReturn() {
-            return readiness.rewindsOnReturn(cluster);
-        }
-
-        @Override
         public Optional<ReadinessForecast> ofFailure(InstanceKey server) {
             return readiness.evaluator(view, cluster).flatMap(evaluator -> evaluator.currentFailureOf(server));
         }

@@ -46,7 +46,7 @@ record RejoinAdvice(ClusterFacts facts, RejoinForecast plan) {
     private Optional<FindingAction> forCluster(DraftFinding finding) {
         boolean isCaused = finding.action().equals(Actions.BRING_REPLICA_BACK)
                 || (finding.code() == FindingCode.REPLICAS_NOT_REPLICATING
-                        && (plan.servers().size() > 1 || finding.action().onlyExplains()));
+                        && finding.action().onlyExplains());
         if (!isCaused) {
             return Optional.empty();
         }
@@ -64,7 +64,11 @@ record RejoinAdvice(ClusterFacts facts, RejoinForecast plan) {
 
     private Optional<FindingAction> forServer(InstanceKey server, FindingAction own) {
         return Optional.ofNullable(plan.servers().get(server)).map(entry -> switch (entry.prospect()) {
-            case KEEPS_DATA -> isEnough(own, server) ? own : Actions.rejoinAll(facts.cluster(), /* erases= */ false);
+            // Each stopped replica may have been stopped on purpose, so it keeps its own command.
+            case KEEPS_DATA ->
+                own.kind() == Kind.START_REPLICATION || isEnough(own, server)
+                        ? own
+                        : Actions.rejoinAll(facts.cluster(), /* erases= */ false);
             case ERASED -> Actions.rejoinAll(facts.cluster(), /* erases= */ true);
             case NEEDS_DRY_RUN, NEEDS_DISCARD -> forObstacle(server, entry);
             case LEFT_OUT ->
@@ -81,7 +85,7 @@ record RejoinAdvice(ClusterFacts facts, RejoinForecast plan) {
 
     /** Whether the finding's own command does all that the job would. Only the job stops a replica before it rejoins. */
     private boolean isEnough(FindingAction own, InstanceKey server) {
-        return (own.kind() == Kind.REJOIN || own.kind() == Kind.START_REPLICATION)
+        return own.kind() == Kind.REJOIN
                 && returningCount() == 1
                 && facts.leftBehind().stream()
                         .map(LeftBehindServers.Server::member)

@@ -1,10 +1,8 @@
 package io.quorate.health.findings;
 
-import io.quorate.base.text.Plurals;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.diagnose.analysis.StructureWarning;
-import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.model.CommitStall;
 import io.quorate.model.DataErrors;
 import io.quorate.model.Instance;
@@ -23,7 +21,6 @@ import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +61,7 @@ final class ServerRules {
         Optional<DraftFinding> unreachable = server.observation()
                 .failure()
                 .map(failure -> rules.unreachableReplica().withSince(facts.unreachableSince(server)));
-        return Stream.of(unreachable, errantTransactions(facts, server), DataErrorFindings.of(facts, server))
+        return Stream.of(unreachable, ErrantFindings.of(facts, server), DataErrorFindings.of(facts, server))
                 .flatMap(Optional::stream)
                 .map(rules::asInfoIfExcluded)
                 .toList();
@@ -83,7 +80,7 @@ final class ServerRules {
                 groupMembership(instance).ifPresent(findings::add);
             });
         }
-        errantTransactions(facts, server).map(this::asInfoIfExcluded).ifPresent(findings::add);
+        ErrantFindings.of(facts, server).map(this::asInfoIfExcluded).ifPresent(findings::add);
         DataErrorFindings.of(facts, server).map(this::asInfoIfExcluded).ifPresent(findings::add);
         findings.addAll(structureWarnings());
         return findings;
@@ -414,22 +411,6 @@ final class ServerRules {
                         server,
                         "Group member " + key + " is " + group.state(),
                         Actions.showServer("Check the member's error log."))));
-    }
-
-    static Optional<DraftFinding> errantTransactions(ClusterFacts facts, Member server) {
-        return Optional.ofNullable(facts.errantTransactions().get(server.key())).map(errant -> {
-            long count = UnreplicatedTransactions.minimumCount(errant);
-            return facts.finding(
-                    FindingCode.ERRANT_TRANSACTIONS,
-                    server,
-                    server.key() + " has " + (ErrantServers.isCountExact(errant) ? "" : "at least ")
-                            + Plurals.of(count, "errant transaction", "errant transactions"),
-                    Actions.command(
-                            Kind.EXPORT_TRANSACTIONS,
-                            "Export the transactions and review them before you repair or rebuild the server.",
-                            "export-transactions",
-                            server.key()));
-        });
     }
 
     private List<DraftFinding> structureWarnings() {

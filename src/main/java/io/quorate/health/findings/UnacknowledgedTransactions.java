@@ -4,7 +4,6 @@ import io.quorate.base.text.Plurals;
 import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Evidence;
-import io.quorate.model.Instance;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.findings.FindingAction;
@@ -22,9 +21,8 @@ final class UnacknowledgedTransactions {
     static List<DraftFinding> findings(ClusterFacts facts, LeftBehindServers.Server server) {
         Member member = server.member();
         GtidSet errant = facts.errantTransactions().get(member.key());
-        Instance returned = member.instance().orElse(null);
         if (errant == null
-                || returned == null
+                || member.instance().isEmpty()
                 || server.isReplaced()
                 || facts.topology()
                         .primary()
@@ -33,7 +31,7 @@ final class UnacknowledgedTransactions {
                         .isEmpty()) {
             return List.of();
         }
-        FindingAction rebuild = RewindFindings.adviceFor(facts, returned);
+        FindingAction export = Actions.exportTransactions(member.key());
         return List.of(
                 facts.finding(
                         FindingCode.ERRANT_TRANSACTIONS,
@@ -42,11 +40,11 @@ final class UnacknowledgedTransactions {
                                 + (ErrantServers.isCountExact(errant) ? "" : "at least ")
                                 + Plurals.of(UnreplicatedTransactions.minimumCount(errant), "transaction")
                                 + " that no client saw succeed",
-                        rebuild),
+                        export),
                 facts.finding(
                         FindingCode.UNACKNOWLEDGED_TRANSACTIONS,
                         member,
                         "The failover of " + member.key() + " has lost no acknowledged commit",
-                        rebuild));
+                        export));
     }
 }

@@ -8,7 +8,6 @@ import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.control.act.jobs.plan.drill.LastDrill;
 import io.quorate.control.act.operations.executor.PlanPreview;
 import io.quorate.control.act.operations.plan.Preview;
-import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
 import io.quorate.control.act.recovery.plan.readiness.Defect;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
@@ -164,11 +163,6 @@ public final class LiveReadiness implements ReadinessQueries {
     @Override
     public Optional<RewindForecast> rewindForecast(ClusterView cluster) {
         return RewindForecast.of(cluster.topology(), rules.apply(cluster));
-    }
-
-    @Override
-    public boolean rewindsOnReturn(ClusterView cluster) {
-        return rules.apply(cluster).policy().lostServers().rejoinMode() == RejoinMode.REWIND;
     }
 
     @Override

@@ -90,11 +90,6 @@ public interface ReadinessQueries {
         return Optional.empty();
     }
 
-    /** Whether the cluster's policy is {@code onReturn=rewind}. */
-    default boolean rewindsOnReturn(ClusterView cluster) {
-        return false;
-    }
-
     /** {@code ReplacePrimaryThatCannotWrite}, or the cluster's own value. */
     default boolean replacesPrimaryThatCannotWrite(ClusterView cluster) {
         return false;

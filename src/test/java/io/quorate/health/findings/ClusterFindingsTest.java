@@ -378,7 +378,7 @@ class ClusterFindingsTest {
 
     @Test
     void missingPrivilegesComeWithAGrantStatement() {
-        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key -> false, "o'neil", _ -> false, hookSet -> false);
+        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key -> false, "o'neil", _ -> false);
         fleet.observe("db1\n+ db2 lacks=RELOAD\n+ db3 lacks=SYSTEM_USER");
 
         assertThat(codes()).containsExactly("missing_privileges");
@@ -388,8 +388,7 @@ class ClusterFindingsTest {
 
     @Test
     void aServerThatIsExcludedFromProblemsIsOnlyInfo() {
-        fleet.settings =
-                new FindingSettings(Thresholds.DEFAULTS, key("db3")::equals, "quorate", _ -> false, hookSet -> false);
+        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key("db3")::equals, "quorate", _ -> false);
         fleet.observe("db1\n+ db2\n+ db3 stopped");
 
         assertThat(finding("replication_stopped").severity()).isEqualTo(FindingSeverity.INFO);

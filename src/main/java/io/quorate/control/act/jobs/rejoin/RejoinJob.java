@@ -20,6 +20,7 @@ import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.Verdict;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
@@ -94,6 +95,13 @@ public record RejoinJob(ReadModel readModel, Operations operations, OperationSer
             steps.add(choice.method().step(server, primary, choice.effects().dataAtStake()));
             if (choice.method().erases()) {
                 notes.add("step " + steps.size() + " discards data, because " + choice.reason());
+                if (cluster.topology()
+                        .member(server)
+                        .filter(Member::isReplicating)
+                        .isPresent()) {
+                    notes.add("step " + steps.size() + ": meanwhile " + server
+                            + " serves outdated reads or none, and acknowledges no commits");
+                }
             }
             choice.effects().risks().forEach(risk -> notes.add("step " + steps.size() + ": " + risk));
         });
@@ -111,12 +119,18 @@ public record RejoinJob(ReadModel readModel, Operations operations, OperationSer
         };
     }
 
-    /** What the plan would be, as far as the last probes show. Does not block. */
+    /** What the plan would be, as far as the last probes show. Nothing while a job holds the cluster. Does not block. */
     public RejoinForecast forecast(ClusterView cluster) {
         StrayServers strays =
                 new StrayServers(readModel.view(), cluster, services.tasks().instant());
         if (!services.log().supports(Formats.V11)
-                || cluster.id().isEmpty()
+                || cluster.id()
+                        .filter(id -> services.log()
+                                .state()
+                                .jobRegistry()
+                                .activeJobOn(id)
+                                .isEmpty())
+                        .isEmpty()
                 || !strays.checkPrimary().isAllowed()) {
             return RejoinForecast.NONE;
         }

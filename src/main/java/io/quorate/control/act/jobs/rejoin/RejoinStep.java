@@ -12,9 +12,12 @@ import io.quorate.control.act.operations.plan.server.StopReplicaNicely;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.reconcile.plan.ReplicaRepair;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.DataError;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerRecord;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Verdict;
 import io.quorate.model.copy.DataAtStake;
@@ -57,11 +60,15 @@ final class RejoinStep {
         Deadline deadline = job.services().tasks().deadline(RETRY_PERIOD);
         while (true) {
             context.probe(server);
-            if (member().filter(StrayServers::isCopyUnderWay).isPresent()) {
+            if (isCopyRecorded()) {
                 awaitCopy();
+                // The reconciler has made all the attempts that a copy gets.
+                if (record().orElse(null) instanceof PendingCopy failed) {
+                    return stop(failed.describe(server));
+                }
                 continue;
             }
-            if (hasReturned()) {
+            if (hasReturned() || finishedCopy().isPresent()) {
                 return done();
             }
             if (checkCluster() instanceof Verdict.Objection objection) {
@@ -123,7 +130,11 @@ final class RejoinStep {
     }
 
     private Optional<PendingCopy> record() {
-        return context.services().log().state().recordOf(server).get(PendingCopy.class);
+        return serverRecord().get(PendingCopy.class);
+    }
+
+    private ServerRecord serverRecord() {
+        return context.services().log().state().recordOf(server);
     }
 
     private boolean hasReturned() {
@@ -199,16 +210,26 @@ final class RejoinStep {
                 || refusal.causes().stream().anyMatch(detail -> detail.cause() == Cause.HAS_REPLICAS);
     }
 
-    private StepResult done() {
-        String export = context.services()
-                .log()
-                .state()
-                .recordOf(server)
+    /** A copy or rewind that has ended with the server attached, since the job was created. */
+    private Optional<PendingCopy> finishedCopy() {
+        return serverRecord()
                 .get(LastCopy.class)
                 .map(LastCopy::copy)
-                .filter(copy -> method.erases() && !copy.export().isEmpty())
+                .filter(copy -> method.erases() && record().isEmpty())
                 .filter(copy ->
-                        !copy.request().startedAt().isBefore(context.job().createdAt()))
+                        !copy.request().startedAt().isBefore(context.job().createdAt()));
+    }
+
+    private StepResult done() {
+        if (serverRecord().has(DataError.class)
+                || serverRecord()
+                        .get(IncompleteData.class)
+                        .flatMap(IncompleteData::gap)
+                        .isPresent()) {
+            return stop(server + " replicates, but its data is still in doubt, as its findings show");
+        }
+        String export = finishedCopy()
+                .filter(copy -> !copy.export().isEmpty())
                 .map(copy -> "; its errant transactions are in " + copy.export())
                 .orElse("");
         return StepResult.done(server + " replicates" + export);
