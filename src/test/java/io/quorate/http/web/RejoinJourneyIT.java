@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class RejoinJourneyIT {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @ParameterizedTest
     @CsvSource({"MYSQL_8_4, false", "MARIADB_11_8, false", "MYSQL_8_4, true", "MARIADB_10_11, true"})

@@ -35,17 +35,6 @@ public record ErasureGate(Erasure erasure, ErasureFacts planned) {
         return check(planned, /* isLastCheck= */ false);
     }
 
-    /** The checks that need only the last probes, so that a finding can tell what the request would meet. Admits nothing. */
-    public Optional<Refusal> forecast() {
-        UsageRules usage = new UsageRules(erasure, planned, /* isLastCheck= */ false);
-        DataLossRules loss = new DataLossRules(erasure, planned, planned);
-        return usage.checkConditions()
-                .or(() -> usage.checkNoReplicas())
-                .or(() -> loss.checkRelayLogs())
-                .or(() -> loss.checkExported())
-                .or(() -> new RewindRules(erasure, planned).forecast());
-    }
-
     /** The last check. The transactions that only the server had at the first check have been exported or discarded. */
     public Optional<Refusal> checkBeforeErasing(ErasureFacts current) {
         return check(current, /* isLastCheck= */ true);

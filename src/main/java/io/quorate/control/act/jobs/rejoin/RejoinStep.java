@@ -63,8 +63,9 @@ final class RejoinStep {
             if (isCopyRecorded()) {
                 awaitCopy();
                 // The reconciler has made all the attempts that a copy gets.
-                if (record().orElse(null) instanceof PendingCopy failed) {
-                    return stop(failed.describe(server));
+                Optional<PendingCopy> failed = record();
+                if (failed.isPresent()) {
+                    return stop(failed.get().describe(server));
                 }
                 continue;
             }

@@ -2,7 +2,7 @@ package io.quorate.control.act.operations.run;
 
 import io.quorate.control.act.gate.erase.Erasure;
 import io.quorate.control.act.gate.erase.ErasureFacts;
-import io.quorate.control.act.gate.erase.ErasureGate;
+import io.quorate.control.act.gate.erase.ErasureForecast;
 import io.quorate.control.act.operations.plan.AccountCheck;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Plan;
@@ -73,6 +73,6 @@ public record OperationForecast(OperationServices services) {
                 /* holdsLostBinlogTail= */ false,
                 !services.exportDirectory().get().isEmpty(),
                 Optional.empty());
-        return new ErasureGate(erasure, facts).forecast();
+        return new ErasureForecast(erasure, facts).refusal();
     }
 }
