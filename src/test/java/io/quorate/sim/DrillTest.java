@@ -108,6 +108,23 @@ class DrillTest {
     }
 
     @Test
+    void aShortLapseOfTheLeadersLeaseOnlyPausesTheCanary() {
+        Simulation.run(sim -> {
+            JobRequest request = setUp(sim);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
+                            () -> sim.faults().suspendLease(Duration.ofMillis(300)));
+
+            Job job = run(sim, request);
+
+            assertThat(result(job).verdict()).isEqualTo(Verdict.PASSED);
+            assertThat(job.state()).isEqualTo(JobState.SUCCEEDED);
+            assertPrimary(sim, "db1");
+        });
+    }
+
+    @Test
     void aCrashOfTheLeaderAtAnyStepLeavesAnHonestVerdictAndThePrimaryInPlace() {
         Set<Verdict> verdicts = EnumSet.noneOf(Verdict.class);
         SimJobs.runWithFaultAtEveryStep(DrillTest::setUp, sim -> LeaderLoss.CRASH.inject(sim.faults()), (sim, job) -> {

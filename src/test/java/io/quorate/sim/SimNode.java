@@ -131,7 +131,7 @@ public final class SimNode {
                 List.of(environment.proxies().forNode(tasks)),
                 environment.largeFleetSize()));
         controlPlane.start();
-        this.services = newServices(recoveryServices, configuredPolicy, configuration);
+        this.services = newServices(recoveryServices, configuredPolicy);
         controlPlane.startJobs(services.ports().findings());
         log.onCurrentAndFutureLeadership(this::onLeadership);
         environment
@@ -155,8 +155,7 @@ public final class SimNode {
         tasks.every(IsolationGuard.TICK_INTERVAL, guard::tick);
     }
 
-    private Services newServices(
-            RecoveryServices recoveryServices, ConfiguredPolicy policy, Configuration configuration) {
+    private Services newServices(RecoveryServices recoveryServices, ConfiguredPolicy policy) {
         NoServers noServers = new NoServers();
         Ports ports = new Ports(
                 readModel,

@@ -6,6 +6,7 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.jobs.plan.drill.DrillResult;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Writes numbered rows during one takeover, as an application would, and remembers which were acknowledged. Without a
@@ -49,18 +50,24 @@ final class Canary {
         this.run = tasks.random().nextLong(Long.MAX_VALUE);
     }
 
-    /** The result is true after {@link #stop}, and false if {@code mayWrite} ended the canary before that. */
-    CompletableFuture<Boolean> start(Function<InstanceKey, CanaryConnection> connections, BooleanSupplier mayWrite) {
+    /**
+     * The canary pauses while {@code mayWrite} is unknown, and ends when it is refused.
+     *
+     * @return true after {@link #stop}, and false if a refusal came first
+     */
+    CompletableFuture<Boolean> start(Function<InstanceKey, CanaryConnection> connections, Supplier<Verdict> mayWrite) {
         return tasks.fork(() -> {
             try (CanaryConnection first = connections.apply(proxy.orElse(from.key()));
                     CanaryConnection second = connections.apply(proxy.orElse(to.key()))) {
                 boolean usesSecond = false;
                 for (long sequence = 1; !isStopped; sequence++) {
-                    if (!mayWrite.getAsBoolean()) {
+                    Verdict verdict = mayWrite.get();
+                    if (verdict.isRefused()) {
                         return false;
                     }
-                    boolean isWritten = write(usesSecond ? second : first, sequence, usesSecond);
-                    if (proxy.isEmpty() && !isWritten && isTakeoverExpected) {
+                    boolean hasFailed =
+                            verdict.isAllowed() && !write(usesSecond ? second : first, sequence, usesSecond);
+                    if (proxy.isEmpty() && hasFailed && isTakeoverExpected) {
                         usesSecond = !usesSecond || !mayWriteToOldPrimary();
                     }
                     tasks.sleep(WRITE_INTERVAL);

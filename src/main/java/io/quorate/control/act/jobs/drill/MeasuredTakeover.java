@@ -111,12 +111,15 @@ final class MeasuredTakeover {
                 : StepResult.done(result.describe());
     }
 
-    /** False without the leader's lease, while the primary is unknown, and once a failover has promoted a third server. */
-    private boolean mayWrite() {
-        return context.guard().allows()
-                && currentPrimary()
-                        .filter(primary -> primary.equals(from) || primary.equals(to))
-                        .isPresent();
+    /** Needs the leader's lease, and one of the two servers as the primary. Either can be missing for a moment. */
+    private Verdict mayWrite() {
+        return context.guard()
+                .check()
+                .and(() -> currentPrimary()
+                                .filter(primary -> primary.equals(from) || primary.equals(to))
+                                .isPresent()
+                        ? Verdict.allowed()
+                        : Verdict.unknown("neither server of the takeover is known as the primary"));
     }
 
     private Optional<InstanceKey> currentPrimary() {
