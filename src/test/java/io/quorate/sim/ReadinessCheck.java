@@ -57,14 +57,18 @@ final class ReadinessCheck {
                         || cluster.checked().isLossless()
                         || cluster.checked().policy().recovery().constraints().refusesKnownLoss())
                 && cluster.checked().servers().stream()
-                        .anyMatch(server -> server.isApplierBroken()
-                                || server.isDelayed()
-                                || simulation.tags(server.name()).containsKey(IncompleteData.TAG)
-                                || simulation.faults().hasErrantTransactions(server)
+                        .anyMatch(server -> cannotPassCommitsOn(server)
                                 || !primary.heldWrites().containsAll(server.heldWrites()));
         simulation.traceSetup("readiness of " + primary + ": " + forecast.state() + ", " + forecast.description()
                 + ", obstacle " + forecast.obstacle().orElse(null) + ", maxLoss "
                 + forecast.maxLoss().orElse(null));
+    }
+
+    private boolean cannotPassCommitsOn(SimServer server) {
+        return server.isApplierBroken()
+                || server.isDelayed()
+                || simulation.tags(server.name()).containsKey(IncompleteData.TAG)
+                || simulation.faults().hasErrantTransactions(server);
     }
 
     /** Records what the leader predicts; empty if no leader knows the cluster. The caller then fails the primary. */
@@ -232,14 +236,16 @@ final class ReadinessCheck {
                 || (cluster.checked().isLossless() && !forecast.maxLoss().equals(Optional.of(MaxLoss.NONE)));
     }
 
-    /** By default, only an operator may give up commits that the replicas were too far behind to receive. */
+    /** By default, only an operator may give up commits that every usable replica was too far behind to receive. */
     private boolean needsConsentForUnreceivedCommits() {
         return cluster.checked().policy().recovery().constraints().knownLoss() == KnownLossPolicy.ASK
                 && successor().isEmpty()
                 && simulation.network().writes().stream()
                         .filter(write -> write.server() == primary && write.isAcknowledged())
                         .anyMatch(write -> cluster.checked().servers().stream()
-                                .noneMatch(server -> server != primary && server.hasReceived(write)));
+                                .noneMatch(server -> server != primary
+                                        && server.hasReceived(write)
+                                        && !cannotPassCommitsOn(server)));
     }
 
     /** On MariaDB, a silent primary can block the stop of a semi-sync replica, or of one that got no forced reconnect. */
