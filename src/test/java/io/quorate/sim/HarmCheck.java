@@ -56,6 +56,7 @@ final class HarmCheck {
                 && !(cluster.hasPrimaryDivergedFromCandidate() && hasCriticalFinding())
                 && !isIsolationFenceWaiting()
                 && !isProxyWaitingForUnreachablePrimary()
+                && !isLeaderUnableToGiveWay()
                 && !isPrimaryBehindItsReplicas()
                 && !hasSuccessorFailedInBlockPeriod()
                 && !isStoppedAcknowledgerUnreachable()) {
@@ -243,20 +244,33 @@ final class HarmCheck {
                                         || server.source().isEmpty()));
     }
 
-    /** Quorate gives a restarted proxy a new writer only after that server has confirmed its role. */
+    /** Neither the leader nor a replica reaches the primary, so nothing shows that a restarted proxy should write to it. */
     private boolean isProxyWaitingForUnreachablePrimary() {
         SimServer primary = cluster.primary();
-        // Simulated nodes compare what they reach only if they vote.
-        boolean mayGiveWay =
-                sim.configuration().get(RecoveryKeys.FAILURE_AGREEMENT).equals("quorum");
-        return cluster.plan().hasProxy()
-                && primary.isWritable()
-                && (!primary.isUnableToCommit() || (cluster.hasProxyWithoutWriter() && hasCriticalFinding()))
+        return cluster.hasProxyWithoutWriter()
+                && hasCriticalFinding()
                 && faults.ongoingOutage(primary)
-                        .filter(period -> !mayGiveWay || period.outage != Faults.Outage.CUT_FROM_LEADER)
-                        .filter(period -> !period.outage.affectsReplicas()
-                                || (cluster.hasProxyWithoutWriter() && hasCriticalFinding()))
+                        .filter(period -> period.outage.affectsReplicas() || !hasWitness(primary))
                         .isPresent();
+    }
+
+    /** A real leader that alone misses the primary gives way. Simulated nodes compare what they reach only if they vote. */
+    private boolean isLeaderUnableToGiveWay() {
+        SimServer primary = cluster.primary();
+        return !sim.configuration().get(RecoveryKeys.FAILURE_AGREEMENT).equals("quorum")
+                && cluster.plan().hasProxy()
+                && primary.isUnableToCommit()
+                && hasCriticalFinding()
+                && faults.ongoingOutage(primary)
+                        .filter(period -> period.outage == Faults.Outage.CUT_FROM_LEADER)
+                        .isPresent();
+    }
+
+    private boolean hasWitness(SimServer primary) {
+        return cluster.checked().servers().stream()
+                .anyMatch(server -> server.source().equals(Optional.of(primary.key()))
+                        && faults.ongoingOutage(server).isEmpty()
+                        && server.instance().isReplicating());
     }
 
     /** Only a person may open a primary that has lost transactions, or choose between them and those that it has taken since. */

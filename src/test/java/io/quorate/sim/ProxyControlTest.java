@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -80,6 +81,40 @@ class ProxyControlTest {
             proxy.overwrite(state(sim, "db1", "db2", "db3"));
 
             sim.await("the switch", () -> proxy.state().writers().equals(keys(sim, "db2")));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProxyWithoutARouteGetsAPrimaryThatOnlyItsReplicasReach(boolean hasChangedPrimary) {
+        Simulation.run(sim -> {
+            SimProxy proxy = start(sim).get(0);
+            String primary = hasChangedPrimary ? "db2" : "db1";
+            if (hasChangedPrimary) {
+                sim.await(sim.takeOver("db1", Optional.of(primary)));
+            }
+            sim.faults().beginOutage(primary, Faults.Outage.CUT_FROM_NODES);
+            sim.sleep(Duration.ofSeconds(10));
+
+            proxy.overwrite(new ProxyState(List.of(), List.of(), false));
+            sim.sleep(TWO_CHECKS);
+
+            assertThat(proxy.state().writers()).isEqualTo(keys(sim, primary));
+        });
+    }
+
+    @Test
+    void aProxyWithoutARouteGetsNoPrimaryThatNobodyReaches() {
+        Simulation.run(sim -> {
+            SimProxy proxy = start(sim).get(0);
+            sim.hooks().fail(HookPoint.PRE_FAILOVER);
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofSeconds(10));
+
+            proxy.overwrite(new ProxyState(List.of(), List.of(), false));
+            sim.sleep(TWO_CHECKS);
+
+            assertThat(proxy.state().writers()).isEmpty();
         });
     }
 

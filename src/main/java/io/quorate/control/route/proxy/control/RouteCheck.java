@@ -161,10 +161,12 @@ final class RouteCheck {
             proxy.register(rules.servers(this::hasLeft), leaseGuard);
         }
         ProxyRoute route = rules.route(found, newWriter, proxy.followsReadOnly());
+        Optional<InstanceKey> addedWriter = newWriter.or(
+                () -> route.primary().filter(writer -> !found.writers().contains(writer)));
         Proxy.Guard guard = () -> {
             leaseGuard.check();
-            if (newWriter.filter(this::mayBeReplaced).isPresent()) {
-                throw new ProxyException("nothing was sent: a recovery has begun to replace " + newWriter.get());
+            if (addedWriter.filter(this::mayBeReplaced).isPresent()) {
+                throw new ProxyException("nothing was sent: a recovery has begun to replace " + addedWriter.get());
             }
         };
         proxy.route(route, guard);

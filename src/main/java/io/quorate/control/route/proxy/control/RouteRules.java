@@ -22,7 +22,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides where a proxy should send a cluster's connections, without I/O. The topology may be older than the latest
- * promotion, so a proxy's writer changes only on better evidence: a fence, a recorded promotion, or a new writer that was just seen writable.
+ * promotion, so a proxy's writer changes only on better evidence: a fence, a recorded promotion, a new writer that was just
+ * seen writable, or the replicas of a primary that this node cannot reach.
  */
 record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag, Instant now) {
 
@@ -91,7 +92,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
      * @param followsReadOnly see {@link io.quorate.control.route.proxy.Proxy#followsReadOnly}
      */
     ProxyRoute route(ProxyState current, Optional<InstanceKey> confirmedPrimary, boolean followsReadOnly) {
-        Optional<InstanceKey> writer = confirmedPrimary.or(() -> writerToKeep(current));
+        Optional<InstanceKey> writer = confirmedPrimary.or(() -> unconfirmedWriter(current));
         List<InstanceKey> readers = new ArrayList<>(readers(current, writer));
         if (followsReadOnly) {
             readers.removeIf(this::isWritable);
@@ -136,25 +137,41 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
         return new ProxyRoute(writer, replicas.isEmpty() ? writer.stream().toList() : replicas);
     }
 
-    private Optional<InstanceKey> writerToKeep(ProxyState current) {
+    private Optional<InstanceKey> unconfirmedWriter(ProxyState current) {
         List<InstanceKey> writers = current.writers();
-        return writers.size() == 1
-                ? unreachableSuccessorOf(writers.get(0))
-                        .or(() -> Optional.of(writers.get(0)).filter(writer -> !isFenced(writer)))
-                : primary().filter(writers::contains);
+        return unreachablePrimaryInPlaceOf(writers)
+                .or(() -> writers.size() == 1
+                        ? Optional.of(writers.getFirst()).filter(writer -> !isFenced(writer))
+                        : primary().filter(writers::contains));
     }
 
-    /** The proxy has missed a switch, and may reach the new primary although this node cannot confirm that server. */
-    private Optional<InstanceKey> unreachableSuccessorOf(InstanceKey writer) {
-        Optional<InstanceKey> lastPromoted = recoveries.involving(writer).stream()
-                .filter(recovery -> recovery.kind().replacesPrimary())
-                .flatMap(recovery -> recovery.successor().stream())
-                .reduce((earlier, later) -> later);
+    /**
+     * The proxy has missed a switch or lost its route, and may reach the primary although this node cannot. The evidence
+     * for the primary's role is its promotion, or a replica that still replicates from it.
+     */
+    private Optional<InstanceKey> unreachablePrimaryInPlaceOf(List<InstanceKey> writers) {
         return primaryMember()
                 .filter(primary -> primary.observation().failure().isPresent())
                 .map(Member::key)
-                .filter(primary -> lastPromoted.equals(Optional.of(primary)) && !mayBeReplaced(primary, recoveries))
-                .filter(primary -> isFenced(writer) || (cluster.isAncestor(primary, writer) && !isWritable(writer)));
+                .filter(primary -> !mayBeReplaced(primary, recoveries))
+                .filter(primary -> writers.stream()
+                        .allMatch(writer ->
+                                isFenced(writer) || (cluster.isAncestor(primary, writer) && !isWritable(writer))))
+                .filter(primary -> (!writers.isEmpty() && wasPromotedLast(primary))
+                        || (hasConnectedReplica(primary) && (isWritable(primary) || wasPromotedLast(primary))));
+    }
+
+    private boolean wasPromotedLast(InstanceKey server) {
+        return recoveries.involving(server).stream()
+                .filter(recovery -> recovery.kind().replacesPrimary())
+                .flatMap(recovery -> recovery.successor().stream())
+                .reduce((earlier, later) -> later)
+                .equals(Optional.of(server));
+    }
+
+    private boolean hasConnectedReplica(InstanceKey server) {
+        return cluster.replicasOf(server).stream()
+                .anyMatch(replica -> replica.isLastCheckValid() && replica.isReplicating());
     }
 
     /**
