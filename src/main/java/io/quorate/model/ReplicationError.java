@@ -49,6 +49,11 @@ public record ReplicationError(int number, String message) {
         return number == ACCESS_DENIED;
     }
 
+    /** Whether the source has refused to send its binary log from the position that the I/O thread asked for. */
+    public boolean isPositionRejected() {
+        return number == 1236 || number == 13114;
+    }
+
     /** The pause between connection attempts, which MariaDB and older MySQL versions state in a connection error. */
     public Optional<Duration> retryInterval() {
         Matcher time = RETRY_TIME.matcher(message);

@@ -2,10 +2,12 @@ package io.quorate.control.diagnose.analysis;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,13 +52,17 @@ record PrimaryIdentities(Map<InstanceKey, ServerIdentity> identities, Set<Instan
             if (!member.isLastCheckValid()) {
                 continue;
             }
-            if (previousIdentity.matches(currentServer)) {
-                updatedIdentities.put(key, ServerIdentity.of(currentServer));
-                continue;
-            }
             List<Instance> replicas = topology.replicasOf(key).stream()
                     .flatMap(replica -> replica.instance().stream())
                     .toList();
+            if (previousIdentity.matches(currentServer)) {
+                updatedIdentities.put(key, ServerIdentity.of(currentServer));
+                if (replicas.stream().noneMatch(Instance::isReplicating)
+                        && replicas.stream().anyMatch(replica -> isRejectedForBeingAhead(replica, currentServer))) {
+                    updatedChangedPrimaries.add(key);
+                }
+                continue;
+            }
             if (replicas.stream()
                     .anyMatch(replica -> holdsLostTransactions(replica, previousIdentity, currentServer))) {
                 updatedChangedPrimaries.add(key);
@@ -66,6 +72,22 @@ record PrimaryIdentities(Map<InstanceKey, ServerIdentity> identities, Set<Instan
         }
         return new PrimaryIdentities(
                 Map.copyOf(updatedIdentities), updatedChangedPrimaries.isEmpty() ? Set.of() : updatedChangedPrimaries);
+    }
+
+    /**
+     * The known history ends at the last probe, so another server's GTIDs can cover it by chance. A replica has the rest,
+     * and the server turns it away for having more of the server's own transactions.
+     */
+    private static boolean isRejectedForBeingAhead(Instance replica, Instance source) {
+        return replica.channel()
+                        .filter(channel -> channel.ioError().isPositionRejected())
+                        .isPresent()
+                && LostTransactions.receivedGtids(replica)
+                        .map(received ->
+                                UnreplicatedTransactions.writtenBy(received, source.serverUuid(), source.serverId()))
+                        .flatMap(written -> source.executedGtids().map(written::subtract))
+                        .filter(missing -> !missing.isEmpty())
+                        .isPresent();
     }
 
     private static boolean holdsLostTransactions(

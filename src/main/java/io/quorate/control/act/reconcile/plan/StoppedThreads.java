@@ -23,8 +23,6 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
     /** The source refused the login for now: it had too many connections, was shutting down or was in offline mode. */
     private static final Set<Integer> TRANSIENT_LOGIN_ERRORS = Set.of(1040, 1053, 1203, 1226, 3032);
 
-    private static final Set<Integer> POSITION_REJECTED_ERRORS = Set.of(1236, 13114);
-
     /** The SQL thread could not read its relay log. MySQL 8.0 and later use the second number. */
     private static final Set<Integer> RELAY_LOG_ERRORS = Set.of(1594, 13121);
 
@@ -89,8 +87,7 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
     }
 
     boolean isPositionRejected() {
-        return isIoStopped()
-                && POSITION_REJECTED_ERRORS.contains(channel.ioError().number());
+        return isIoStopped() && channel.ioError().isPositionRejected();
     }
 
     /** Refuses if the I/O thread would stop again with the same source. */
@@ -104,7 +101,7 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
             return Verdict.allowed();
         }
         return Verdict.refused("its I/O thread stopped with error " + error.number()
-                + (POSITION_REJECTED_ERRORS.contains(error.number())
+                + (error.isPositionRejected()
                         ? ": the binary logs of " + channel.source() + " do not continue from its position"
                         : ", which is not transient"));
     }
