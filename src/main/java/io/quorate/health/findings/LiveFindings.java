@@ -220,6 +220,7 @@ public final class LiveFindings implements FindingQueries {
         }
         drafts.addAll(ProxyFindings.evaluate(readModel.proxies().ofCluster(cluster.alias()), facts));
         drafts.addAll(CopyFindings.ofReplacedPrimaries(facts, view::member));
+        drafts.addAll(UnreadReplicaFindings.evaluate(facts, view));
         drafts.addAll(LossFindings.evaluate(facts, index.history()));
         drafts.addAll(DiscardFindings.evaluate(facts, view.state().metadata().discardRecords()));
         drafts.addAll(jobFindings.evaluate(facts, view.state().jobRegistry()));

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
 /**
@@ -25,6 +26,7 @@ public final class FleetView {
     private final PMap<InstanceKey, BlockedRecovery> blockedRecoveryByServer;
     private final ReplicatedState state;
     private final RenderCache renderCache = new RenderCache();
+    private volatile @Nullable Map<InstanceKey, ClusterView> topologyByUnreadReplica;
 
     /** The caller must not change the maps afterwards. */
     FleetView(
@@ -147,6 +149,16 @@ public final class FleetView {
     /** Caches output rendered from this view. */
     public RenderCache renderCache() {
         return renderCache;
+    }
+
+    /** Computed when it is first needed, which in most fleets is never. */
+    Map<InstanceKey, ClusterView> topologyByUnreadReplica() {
+        Map<InstanceKey, ClusterView> index = topologyByUnreadReplica;
+        if (index == null) {
+            index = UnreadReplicas.index(this);
+            topologyByUnreadReplica = index;
+        }
+        return index;
     }
 
     FleetView withBlockedRecovery(BlockedRecovery blockedRecovery) {

@@ -43,7 +43,9 @@ public final class LeftBehindServers {
         return topology.leftBehindStatus()
                 .flatMap(status -> view.clusterOf(status.primary()))
                 .filter(cluster -> cluster.leftBehindStatus().isEmpty())
-                .or(() -> groupOfDeadMember(view, topology));
+                .or(() -> groupOfDeadMember(view, topology))
+                .or(() -> UnreadReplicas.listingTopology(view, topology)
+                        .map(source -> owningCluster(view, source).orElse(source)));
     }
 
     /**

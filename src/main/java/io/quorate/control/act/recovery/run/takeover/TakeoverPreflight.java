@@ -6,6 +6,7 @@ import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.FleetState;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.plan.Checked;
@@ -139,10 +140,23 @@ final class TakeoverPreflight {
         }
         return new Findings(
                 result instanceof TakeoverPlan plan
-                        ? plan.withRisks(
-                                services.activity().proxiesOf(plan.primary()).findRisks())
+                        ? plan.withRisks(services.activity()
+                                        .proxiesOf(plan.primary())
+                                        .findRisks())
+                                .withRisks(describeUnreadReplicas(pair.oldPrimary(), currentTopology))
                         : result,
                 currentTopology);
+    }
+
+    private List<String> describeUnreadReplicas(Instance primary, Topology topology) {
+        FleetState fleet = services.state().fleet();
+        return primary.replicas().stream()
+                .filter(replica -> topology.member(replica).isEmpty()
+                        && fleet.known().contains(replica)
+                        && !fleet.lastKnown().containsKey(replica))
+                .map(replica -> "Quorate has never been able to read the replica " + replica + ", so it stays below "
+                        + primary.key())
+                .toList();
     }
 
     /** A proxy that misses the takeover would keep sending writes to a read-only server. */
