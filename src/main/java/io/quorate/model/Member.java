@@ -40,6 +40,16 @@ public record Member(Observation observation, Annotations annotations, int depth
         return instance().map(Instance::isReplicating).orElse(false);
     }
 
+    /** Whether the server answers, and accepts writes although it is an ordinary replica. */
+    public boolean isWritableReplica() {
+        return isLastCheckValid()
+                && depth > 0
+                && !isCoPrimary
+                && instance()
+                        .filter(server -> !server.isReadOnly() && server.group().isEmpty() && !server.isBinlogServer())
+                        .isPresent();
+    }
+
     /** Whether the server had a source at the last successful probe. */
     public boolean isReplica() {
         return instance().map(Instance::isReplica).orElse(false);

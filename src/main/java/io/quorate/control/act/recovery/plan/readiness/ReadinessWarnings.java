@@ -139,7 +139,7 @@ final class ReadinessWarnings {
                         Kind.MISSING_PRIVILEGE,
                         "the topology account lacks " + String.join(", ", missingPrivileges) + " on " + key);
             }
-            if (member.depth() > 0 && !member.isCoPrimary() && instance.group().isEmpty() && !instance.isReadOnly()) {
+            if (member.isWritableReplica()) {
                 add(
                         Kind.WRITABLE_REPLICA,
                         "replica " + key + " accepts writes; run: quorate-client set-read-only " + ShellWord.of(key));

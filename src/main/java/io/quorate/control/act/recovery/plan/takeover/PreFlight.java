@@ -14,6 +14,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PersistedConflicts;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.WallTime;
@@ -54,6 +55,7 @@ final class PreFlight {
         TakeoverCandidates candidates =
                 new TakeoverCandidates(takeoverProbe.topology(), primary.key(), policy.recovery());
         checkTarget(candidates);
+        checkWritableReplicas();
         TakeoverPlanner.lackOfSpace(primary).ifPresent(obstacles::add);
         checkLocation();
         checkReverseReplication(candidates.blockingObjections(target.key()));
@@ -150,6 +152,23 @@ final class PreFlight {
         if (ClusterScope.isMultiSource(target)) {
             notes.add(target.key() + " has " + target.channels().size()
                     + " channels; only the channel from the primary is removed");
+        }
+    }
+
+    /** The takeover would end with two writable servers. A replica that must never be promoted may be writable on purpose. */
+    private void checkWritableReplicas() {
+        for (Member replica : takeoverProbe.topology().serversBelow(primary.key())) {
+            if (replica.key().equals(target.key()) || !replica.isWritableReplica()) {
+                continue;
+            }
+            if (replica.promotionRule() == PromotionRule.MUST_NOT) {
+                notes.add("the replica " + replica.key() + " is writable, and stays so");
+            } else {
+                addObstacle(
+                        RefusalCode.WRONG_STATE,
+                        "the replica " + replica.key() + " is writable, so two servers would accept writes",
+                        "set it read-only, or give it the promotion rule must_not if it is writable on purpose");
+            }
         }
     }
 

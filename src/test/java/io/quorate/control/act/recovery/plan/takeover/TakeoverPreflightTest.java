@@ -10,6 +10,8 @@ import io.quorate.model.Topology;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TakeoverPreflightTest {
 
@@ -21,6 +23,10 @@ class TakeoverPreflightTest {
     private final TakeoverPlanner planner = new TakeoverPlanner(TakeoverPolicy.DEFAULT);
 
     private TakeoverPlan plan(TakeoverRequest request, String topologyText) {
+        return (TakeoverPlan) result(request, topologyText);
+    }
+
+    private TakeoverResult result(TakeoverRequest request, String topologyText) {
         Topology topology = Topologies.parse(topologyText);
         TakeoverProbe takeoverProbe = new TakeoverProbe(
                 topology,
@@ -29,8 +35,7 @@ class TakeoverPreflightTest {
                 Optional.empty(),
                 TakeoverProbe.ChannelPortability.PORTABLE,
                 Topologies.NOW);
-        return (TakeoverPlan)
-                planner.plan(planner.choose(request, topology).value().orElseThrow(), request, takeoverProbe);
+        return planner.plan(planner.choose(request, topology).value().orElseThrow(), request, takeoverProbe);
     }
 
     @Test
@@ -42,6 +47,27 @@ class TakeoverPreflightTest {
         assertThat(plan.prediction().risks())
                 .anySatisfy(risk -> assertThat(risk).contains("db1:3306", "read_only"))
                 .anySatisfy(risk -> assertThat(risk).contains("db2:3306", "super_read_only"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+ db2\n+ db3 writable", "+ db2\n  + db3 writable"})
+    void refusesWhileAnotherReplicaIsWritable(String replicas) {
+        assertThat(result(NAMED_TARGET, "db1 primary\n" + replicas))
+                .isInstanceOfSatisfying(
+                        TakeoverResult.Obstacles.class,
+                        obstacles -> assertThat(obstacles.refusals())
+                                .extracting(Refusal::code)
+                                .containsExactly(RefusalCode.WRONG_STATE));
+    }
+
+    @Test
+    void aWritableReplicaThatMustNotBePromotedIsOnlyARisk() {
+        assertThat(plan(NAMED_TARGET, "db1 primary\n+ db2\n+ db3 writable rule=must_not")
+                        .prediction()
+                        .risks())
+                .singleElement()
+                .asString()
+                .contains("db3:3306");
     }
 
     @Test
