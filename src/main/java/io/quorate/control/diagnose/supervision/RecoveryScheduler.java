@@ -1,5 +1,6 @@
 package io.quorate.control.diagnose.supervision;
 
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
@@ -49,6 +50,9 @@ final class RecoveryScheduler {
 
     /** How long a failover expects cancelled work to take to end, and then its servers to be probed. */
     private static final Duration MAX_HANDOVER_TIME = Duration.ofSeconds(2);
+
+    /** Longer than a probe of a hung server takes by default. A server that a filter ignores is never probed. */
+    private static final Duration MAX_WAIT_FOR_FIRST_PROBES = Duration.ofSeconds(20);
 
     private final SupervisionServices services;
     private final RecoveryRunner runner;
@@ -188,7 +192,7 @@ final class RecoveryScheduler {
                 && !isShownBelowOldPrimary(key, topology)
                 && !runner.isBusy(key, requestedKind)
                 && !hasRecoveryJustEnded(key, now);
-        if (!mayStart || (requestedKind.isPresent() && requestProbesIfStale(key, topology, now))) {
+        if (!mayStart || isViewPartial(key, now) || (requestedKind.isPresent() && requestProbesIfStale(key, topology, now))) {
             return;
         }
         FailureSummary failure = votes.addTo(summary(diagnosis, topology));
@@ -243,6 +247,18 @@ final class RecoveryScheduler {
                         || Promotions.replacedPrimaryOf(observation, history.involving(key))
                                 .isPresent())
                 .isPresent();
+    }
+
+    /** A node that has just started places a server in its cluster only once the first probe has ended. */
+    private boolean isViewPartial(InstanceKey server, Instant now) {
+        if (now.isAfter(services.startedAt().plus(MAX_WAIT_FOR_FIRST_PROBES))) {
+            return false;
+        }
+        FleetView view = services.readModel().view();
+        return view.state().clusters().findByNameOrMember(server.toString()).stream()
+                .flatMap(cluster -> cluster.members().stream())
+                .anyMatch(member -> view.state().fleet().lastKnown().containsKey(member)
+                        && view.member(member).flatMap(Member::instance).isEmpty());
     }
 
     /** Requests probes of servers whose source may be outdated. Returns whether the recovery must wait for them. */
