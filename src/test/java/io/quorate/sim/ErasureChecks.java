@@ -7,6 +7,7 @@ import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.jobs.JobKind;
 import io.quorate.sim.server.Erasure;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimBinlogEvents;
@@ -94,7 +95,7 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
         checkNotInUse(server);
         if (donor.isUnableToCommit()) {
             fail(Invariant.COPY_CAN_FINISH, server, "was erased although its donor " + donor + " cannot commit");
-        } else if (donor.isNewAtAddress() && donor.source().isEmpty()) {
+        } else if (donor.isNewAtAddress() && donor.source().isEmpty() && !hasAcceptedLookalike(server, donor)) {
             fail(Invariant.COPY_CAN_FINISH, server, "was erased for " + donor + ", which is not in the cluster");
         }
         latestDonors.put(server, donor);
@@ -102,6 +103,14 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
                 server,
                 new Copy(granted.get(granted.size() - 1).command(), sim.raft().epoch()));
         incompleteCopies.put(server, "is erased and has received no copy");
+    }
+
+    /** No probe can tell a stranger from the primary if their GTIDs have a common past. The operator has reviewed a plan with it. */
+    private boolean hasAcceptedLookalike(SimServer server, SimServer donor) {
+        return sim.state().jobRegistry().jobs().stream()
+                        .anyMatch(job -> job.request().kind() == JobKind.REJOIN_ALL
+                                && !job.state().hasEnded())
+                && (server.executed().isEmpty() || server.executed().overlaps(donor.executed()));
     }
 
     /** A copy in place of a rewind may erase only what a rewind may undo. The donor's source will send the rest. */

@@ -44,6 +44,17 @@ public sealed interface GtidSet permits OracleGtidSet, MariaDbGtidSet {
      */
     GtidSet union(GtidSet other);
 
+    /** Whether the sets have a transaction in common. On MariaDB, both must have one from the same server in the same domain. */
+    default boolean overlaps(GtidSet other) {
+        return fold(
+                mySql -> other instanceof OracleGtidSet that
+                        && !mySql.intersect(that).isEmpty(),
+                mariaDb -> other instanceof MariaDbGtidSet that
+                        && mariaDb.lastGtids().stream()
+                                .anyMatch(gtid -> that.lastOf(gtid.domain(), gtid.server())
+                                        .isPresent()));
+    }
+
     /**
      * Returns the transactions that {@code other} lacks. For MariaDB the result is not a range: it has the last GTID of
      * each domain and server ID for which {@code other} is behind.

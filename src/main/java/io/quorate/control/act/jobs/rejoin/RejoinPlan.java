@@ -109,6 +109,13 @@ final class RejoinPlan {
 
     /** The server's sound replicas are moved only if it can then be erased. */
     private Checked<Choice> erase(Member server, List<RejoinMethod> methods, String reason) {
+        if (strays.checkSharedHistory(server.key()) instanceof Verdict.Objection objection) {
+            return Checked.refused(new Refusal(
+                    RefusalCode.WRONG_STATE,
+                    objection.reason(),
+                    "check that " + primary + " is the right server; if it is, rebuild " + server.key()
+                            + " by itself"));
+        }
         Map<InstanceKey, Choice> moves = new LinkedHashMap<>();
         Set<InstanceKey> leaving = new TreeSet<>(Set.of(server.key()));
         for (Member replica : strays.replicasOf(server)) {

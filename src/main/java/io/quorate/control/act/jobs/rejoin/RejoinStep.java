@@ -106,7 +106,8 @@ final class RejoinStep {
     private Verdict checkCluster() {
         return context.checkPrimary()
                 .and(() -> job.straysOf(context.work().clusterId())
-                        .map(StrayServers::checkPrimary)
+                        .map(strays -> strays.checkPrimary()
+                                .and(() -> method.erases() ? strays.checkSharedHistory(server) : Verdict.allowed()))
                         .orElse(Verdict.unknown("Quorate no longer knows the cluster")));
     }
 

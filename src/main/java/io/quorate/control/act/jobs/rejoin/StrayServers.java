@@ -68,6 +68,25 @@ final class StrayServers {
                                 + " them, or rebuild those replicas one by one"));
     }
 
+    /**
+     * Whether the primary's data may replace the server's. A server from elsewhere can take over the address of a primary that
+     * has no replica to give it away.
+     */
+    Verdict checkSharedHistory(InstanceKey server) {
+        InstanceKey primary = primary().orElseThrow().key();
+        Optional<GtidSet> held = cluster.topology().instance(primary).flatMap(Instance::executedGtids);
+        boolean isUnrelated = cluster.member(server)
+                .or(() -> view.member(server))
+                .flatMap(Member::instance)
+                .flatMap(Instance::executedGtids)
+                .filter(own -> !own.isEmpty() && held.filter(own::overlaps).isEmpty())
+                .isPresent();
+        return Verdict.refusedIf(
+                isUnrelated,
+                primary + " has none of the transactions of " + server
+                        + ", which may be the only copy of the cluster's data");
+    }
+
     /** The servers to examine first: the primary's replicas, and the top server of each topology that is left behind. */
     List<Member> tops() {
         Stream<Member> outside = leftBehind.values().stream()
