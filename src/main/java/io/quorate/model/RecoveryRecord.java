@@ -88,6 +88,7 @@ public record RecoveryRecord(
      * @param cost empty before log format 8; read {@link RecoveryRecord#cost()} instead, which works in both cases
      * @param awaitedEvidence present while the recovery is unsuccessful only because no commit of its successor was observed
      * @param blockedCommitsIndex present if the successor could not commit at first: the index of the error that says why
+     * @param writeOutageMillis how long applications could not commit; empty if unknown, and before log format 11
      */
     public record Result(
             boolean isSuccessful,
@@ -101,7 +102,8 @@ public record RecoveryRecord(
             Optional<Loss> loss,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryCost> cost,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AwaitedEvidence> awaitedEvidence,
-            Optional<Integer> blockedCommitsIndex) {
+            Optional<Integer> blockedCommitsIndex,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> writeOutageMillis) {
 
         /** Follows the successor's name in the {@link #blockedCommitsError}. Before log format 10, only this marks that error. */
         public static final String CANNOT_COMMIT = " is promoted but cannot commit: ";
@@ -125,6 +127,7 @@ public record RecoveryRecord(
                     participants,
                     lostReplicas,
                     errors,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
@@ -200,7 +203,25 @@ public record RecoveryRecord(
                     loss,
                     newCost,
                     evidence,
-                    blockedIndex);
+                    blockedIndex,
+                    writeOutageMillis);
+        }
+
+        public Result withWriteOutage(Optional<Duration> outage) {
+            return new Result(
+                    isSuccessful,
+                    successor,
+                    successorAlias,
+                    method,
+                    successorCoordinates,
+                    participants,
+                    lostReplicas,
+                    errors,
+                    loss,
+                    cost,
+                    awaitedEvidence,
+                    blockedCommitsIndex,
+                    outage.map(Duration::toMillis));
         }
 
         /** The stated cost, or else what follows from the rest of this result. */

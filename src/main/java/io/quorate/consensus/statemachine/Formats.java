@@ -1,5 +1,8 @@
 package io.quorate.consensus.statemachine;
 
+import io.quorate.model.RecoveryRecord;
+import java.util.Optional;
+
 /**
  * Versions of the format of log entries and snapshots. Each node advertises the newest format that it supports, and a
  * format is used only when every member of the Raft cluster supports it.
@@ -43,6 +46,20 @@ public final class Formats {
     public static final int CURRENT = V11;
 
     private Formats() {}
+
+    /** The oldest format that can store the result. */
+    static int neededBy(RecoveryRecord.Result result) {
+        if (result.writeOutageMillis().isPresent()) {
+            return V11;
+        }
+        return result.needsFormat8() ? V8 : V1;
+    }
+
+    /** The result without the fields that the format lacks. */
+    public static RecoveryRecord.Result storedIn(int format, RecoveryRecord.Result result) {
+        RecoveryRecord.Result stored = format < V11 ? result.withWriteOutage(Optional.empty()) : result;
+        return format < V8 ? stored.withoutFormat8() : stored;
+    }
 
     /** The data is intact, but was written by a newer build. */
     public static final class Unsupported extends IllegalArgumentException {

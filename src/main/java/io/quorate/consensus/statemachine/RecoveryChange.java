@@ -264,10 +264,7 @@ public sealed interface RecoveryChange extends Change {
 
         @Override
         public int format() {
-            if (result.needsFormat8()) {
-                return Formats.V8;
-            }
-            return settled.isEmpty() ? Formats.V1 : Formats.V7;
+            return Math.max(Formats.neededBy(result), settled.isEmpty() ? Formats.V1 : Formats.V7);
         }
 
         @Override

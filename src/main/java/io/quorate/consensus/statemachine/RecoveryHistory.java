@@ -280,6 +280,11 @@ public record RecoveryHistory(
                 .findFirst();
     }
 
+    /** The server's detections, oldest first. */
+    public List<DetectionRecord> detectionsOf(InstanceKey failedServer) {
+        return indexedDetections().find(failedServer);
+    }
+
     /** Returns the server's active detection whose {@code isActionable()} equals {@code actionable}. */
     public Optional<DetectionRecord> activeDetection(InstanceKey failedServer, boolean actionable, Instant now) {
         return indexedDetections().find(failedServer).stream()

@@ -41,10 +41,10 @@ public record RestoreRecoveries(
 
     @Override
     public int format() {
-        boolean needsFormat8 = recoveries.stream()
+        return recoveries.stream()
                 .flatMap(recovery -> recovery.result().stream())
-                .anyMatch(RecoveryRecord.Result::needsFormat8);
-        return needsFormat8 ? Formats.V8 : Formats.V3;
+                .mapToInt(Formats::neededBy)
+                .reduce(Formats.V3, Math::max);
     }
 
     /** The records and fences that the history lacks. Records that would exceed its size limits are left out. */

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Determines how long a cluster accepted no writes during a change of primary. The times come from the recovery's
- * stored evidence and steps, so the wording of the sentences that this class matches is part of the stored format.
+ * Tells how long a cluster accepted no writes during a change of primary. A result of log format 11 has that figure, except
+ * for a primary that could not commit. For other results it comes from the stored evidence and steps, so the wording of the
+ * sentences that this class matches is part of the stored format.
  */
 public final class WriteOutage {
 
@@ -40,6 +41,10 @@ public final class WriteOutage {
     public static Optional<Duration> of(RecoveryRecord recovery, List<RecoveryStep> steps) {
         if (!recovery.kind().replacesPrimary()) {
             return Optional.empty();
+        }
+        Optional<Long> measured = recovery.result().flatMap(RecoveryRecord.Result::writeOutageMillis);
+        if (measured.isPresent()) {
+            return measured.map(Duration::ofMillis);
         }
         return recovery.successor()
                 .flatMap(successor -> recovery.isPlanned()

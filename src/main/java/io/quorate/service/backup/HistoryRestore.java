@@ -130,9 +130,8 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
                                 .toList(),
                         savedHistory.recoveries().stream()
                                 .map(this::endIfRunning)
-                                .map(recovery -> plan.currentState.format() < Formats.V8
-                                        ? recovery.withCorrectedResult(RecoveryRecord.Result::withoutFormat8)
-                                        : recovery)
+                                .map(recovery -> recovery.withCorrectedResult(
+                                        result -> Formats.storedIn(plan.currentState.format(), result)))
                                 .toList(),
                         savedHistory.steps(),
                         List.of())

@@ -66,6 +66,7 @@ class RecoveryCostChangeTest {
                 loss,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -425,6 +425,7 @@ class AlertEngineTest {
                 loss,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

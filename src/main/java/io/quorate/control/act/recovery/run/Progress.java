@@ -104,6 +104,7 @@ public final class Progress {
                 loss,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -65,6 +65,7 @@ public final class RecoveryContext implements AutoCloseable {
     private final StepGuard guard;
     private final Instant startedAt;
     private final StepJournal journal;
+    private final OutageTimer outage;
     private final ServerGateways gateways;
     private final WriteClaim claim;
     private final ServerWriters writers;
@@ -88,6 +89,7 @@ public final class RecoveryContext implements AutoCloseable {
         this.guard = lease.and(cancellation).and(new PreemptionGuard());
         this.startedAt = tasks.instant();
         this.journal = new StepJournal(request.uid(), services.log(), tasks);
+        this.outage = new OutageTimer(request, tasks::instant);
         this.gateways = ScopedGateways.of(services.gateways(), request.topology());
         this.claim = new WriteClaim(WriteClaim.Kind.RECOVERY, request.uid(), lease, StepGuard.ALLOW_ALL);
         this.writers = new ServerWriters(gateways, tasks, claim);
@@ -321,7 +323,7 @@ public final class RecoveryContext implements AutoCloseable {
     /** Runs a plan that makes a server writable. */
     public PlanReport run(Plan plan, StepGuard replacementGuard, WriteGate gate) {
         noteChanges(plan);
-        return executor.run(plan, replacementGuard, journal::record, Eraser.NONE, gate);
+        return executor.run(plan, replacementGuard, this::onStep, Eraser.NONE, gate);
     }
 
     /** Runs the plan with the given guard in addition to the recovery's own guard. */
@@ -340,7 +342,7 @@ public final class RecoveryContext implements AutoCloseable {
         try {
             return executor.run(plan, guard.and(closedGuard), step -> {
                 if (!isClosed) {
-                    journal.record(step);
+                    onStep(step);
                 }
                 listener.accept(step);
             });
@@ -351,7 +353,16 @@ public final class RecoveryContext implements AutoCloseable {
         }
     }
 
+    private void onStep(StepReport step) {
+        journal.record(step);
+        outage.onStep(step);
+    }
+
     // The timeline and the Raft log
+
+    public OutageTimer outage() {
+        return outage;
+    }
 
     /** Starts writing the timeline, once the recovery is registered. Earlier messages were buffered. */
     public void startWritingTimeline() {

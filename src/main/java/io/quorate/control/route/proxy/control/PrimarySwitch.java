@@ -75,6 +75,9 @@ final class PrimarySwitch implements RecoveryProxies {
                 throw new ProxyException("nothing was sent: the takeover has ended");
             }
         };
+        if (!proxies.isEmpty()) {
+            recovery.outage().onHold();
+        }
         // No connection is closed unless every proxy holds, so that an aborted takeover causes no errors.
         List<String> failures = runOnAll(Duration.ZERO, managed -> proxy -> proxy.hold(guard));
         if (!failures.isEmpty()) {
@@ -104,6 +107,7 @@ final class PrimarySwitch implements RecoveryProxies {
                 throw new ProxyException("nothing was sent: a later recovery replaces " + successor);
             }
         };
+        recovery.outage().expectRoutes(proxies.size());
         ManagedProxy.Batch batch = ManagedProxy.submitAll(context, proxies, Duration.ZERO, managed -> proxy -> {
             requireOneCluster(managed);
             // The latest check supplies the readers, which saves a round trip while the applications cannot write.
@@ -111,6 +115,7 @@ final class PrimarySwitch implements RecoveryProxies {
             ProxyState before = lastState.isPresent() ? lastState.get() : proxy.read();
             proxy.route(RouteRules.afterPromotion(before, formerPrimary, successor), guard);
             proxy.release(WITHOUT_LEASE);
+            recovery.outage().onRoute();
             if (!isTakeover) {
                 proxy.closeReaderConnections(formerPrimary, guard);
             }

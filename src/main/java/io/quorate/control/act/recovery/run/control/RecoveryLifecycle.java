@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,6 +108,10 @@ final class RecoveryLifecycle {
             return new RecoveryOutcome.Interrupted(request.uid(), objection.reason());
         }
         RecoveryRecord.Result result = procedureResult.result().withCost(costOf(procedureResult.result()));
+        if (kind().replacesPrimary()) {
+            result = result.withWriteOutage(
+                    context.outage().outageOf(result, services.state().recoveries()));
+        }
         List<HookPoint> postHooks = postHooks(result);
         recordResult(result, postHooks);
         return new RecoveryOutcome.Completed(request.uid(), runPostHooks(result, postHooks));
@@ -263,12 +268,19 @@ final class RecoveryLifecycle {
             tasks.await(services.log()
                     .propose(new ResolveRecovery(
                             request.uid(),
-                            services.log().supports(Formats.V8) ? result : result.withoutFormat8(),
+                            Formats.storedIn(newestFormat(), result),
                             tasks.instant(),
                             context.intent().entriesToDrop())));
         } catch (RuntimeException e) {
             context.record("the result could not be recorded: " + e.getMessage());
         }
+    }
+
+    private int newestFormat() {
+        return IntStream.rangeClosed(Formats.MINIMUM, Formats.CURRENT)
+                .filter(services.log()::supports)
+                .max()
+                .orElse(Formats.MINIMUM);
     }
 
     private RecoveryRecord.Result runPostHooks(RecoveryRecord.Result result, List<HookPoint> points) {

@@ -156,7 +156,7 @@ final class PlannedTakeover implements Procedure {
             cutover = catchUp(executed, outage);
             makeTargetWritable(outage);
             revokeIfRolledBackMeanwhile();
-            context.record(plan.target() + " is writable; writes were unavailable for "
+            context.record(plan.target() + " is writable, after a read-only window of "
                     + outage.elapsed().toMillis() + " ms");
         } catch (TakeoverAborted aborted) {
             return rollBack(aborted);
