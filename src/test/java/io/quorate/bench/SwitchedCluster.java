@@ -31,6 +31,7 @@ final class SwitchedCluster {
     private final SandboxTopology servers;
     private final LocalNode node;
     private final int runs;
+    private final ReportedOutages outages = new ReportedOutages();
     private SandboxServer primary;
 
     SwitchedCluster(SandboxTopology servers, LocalNode node, int runs) {
@@ -83,6 +84,7 @@ final class SwitchedCluster {
                 if (i >= 0) {
                     pauses[i] = (double) pause;
                     errors[i] = newErrors;
+                    outages.add(node.readModel().state().recoveries(), (double) pause);
                 }
             }
         }
@@ -93,6 +95,7 @@ final class SwitchedCluster {
         Report.line(
                 "in all: %d rows acknowledged, %d errors; load average %s",
                 load.acknowledgedCount(), load.errors().size(), Machine.loadAverage());
+        outages.report();
         load.errors().stream().distinct().limit(5).forEach(error -> Report.line("error: %s", error));
         for (SandboxServer server : servers.servers()) {
             ProxiedLoad.Audit audit = load.audit(server);
@@ -145,6 +148,9 @@ final class SwitchedCluster {
                 }
             }
             rejoin(failedPrimary);
+            if (i >= 0) {
+                outages.add(node.readModel().state().recoveries(), proxied[i]);
+            }
         }
         Report.line(
                 "SIGKILL to first write, median (min to max): direct %s ms, through %s %s ms; ratio %.2f, target:"
@@ -155,6 +161,7 @@ final class SwitchedCluster {
                 new Series(proxied).median() / new Series(direct).median(),
                 Machine.loadAverage());
         Report.line("of which the client's last attempt: %s ms", new Series(lastAttempt).summary("%.0f"));
+        outages.report();
     }
 
     private record Attempt(long startedAt, long endedAt) {}
