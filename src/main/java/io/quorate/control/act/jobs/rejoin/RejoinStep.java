@@ -228,7 +228,8 @@ final class RejoinStep {
                         .get(IncompleteData.class)
                         .flatMap(IncompleteData::gap)
                         .isPresent()) {
-            return stop(server + " replicates, but its data is still in doubt, as its findings show");
+            return stop(server + " replicates, but a tag still marks its data as incomplete or wrong; rebuild it, or"
+                    + " compare it with " + primary + " and remove the tag, and then resume the job");
         }
         String export = finishedCopy()
                 .filter(copy -> !copy.export().isEmpty())
