@@ -94,10 +94,7 @@ final class CandidateSelection {
         if (state.freeze.stoppedReplicas().containsAll(freeze.stoppedReplicas())) {
             return false;
         }
-        state.failure = failure;
-        state.freeze = freeze;
-        state.proposeMoreStops(freeze);
-        FailoverAborted.throwIfInterrupted(context.intent().awaitCommit());
+        state.growFreeze(failure, freeze);
         return true;
     }
 

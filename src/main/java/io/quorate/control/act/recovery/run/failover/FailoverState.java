@@ -145,10 +145,13 @@ final class FailoverState {
         context.intent().proposeStop(planned.stoppedReplicas());
     }
 
-    /** As {@link #proposeStop}, for a freeze that has grown since its first replicas were stopped. */
-    void proposeMoreStops(Freeze grown) {
+    /** Adopts a freeze that has grown since its first replicas were stopped, and waits until the intent has them all. */
+    void growFreeze(PrimaryFailure updated, Freeze grown) throws FailoverAborted {
+        failure = updated;
+        freeze = grown;
         addToIntent(grown);
         context.intent().proposeMoreStops(grown.stoppedReplicas());
+        FailoverAborted.throwIfInterrupted(context.intent().awaitCommit());
     }
 
     private void addToIntent(Freeze planned) {

@@ -1,16 +1,24 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.base.concurrent.Deadline;
+import io.quorate.control.act.recovery.plan.Freeze;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
+import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
+import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncCluster;
 import java.time.Duration;
 import java.util.List;
 
 /**
  * Checks that the replicas are still frozen after a slow catch-up or hook. A replica that restarts connects to the old primary
- * by itself, and can acknowledge commits that the candidate lacks. Its planned move would then discard them.
+ * by itself, and can acknowledge commits that the candidate lacks. Its planned move would then discard them. So can a semi-sync
+ * replica that was unreachable at the diagnosis, and has returned.
  */
 final class FreezeRecheck {
 
@@ -19,22 +27,58 @@ final class FreezeRecheck {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
+    /** Short, because a replica that is still unreachable delays the failover by this time. */
+    private static final Duration RETURN_TIMEOUT = Duration.ofMillis(500);
+
     private final RecoveryContext context;
+    private final DeadPrimaryPlanner planner;
     private final FailoverState state;
     private final Deadline validity;
 
     /** Call right after the freeze. */
-    FreezeRecheck(RecoveryContext context, FailoverState state) {
+    FreezeRecheck(RecoveryContext context, DeadPrimaryPlanner planner, FailoverState state) {
         this.context = context;
+        this.planner = planner;
         this.state = state;
         this.validity = context.tasks().deadline(FREEZE_VALIDITY);
     }
 
     /** False if the failover must freeze the replicas and choose again. */
-    boolean holds(InstanceKey candidate) {
-        if (!validity.isExpired()) {
-            return true;
+    boolean holds(InstanceKey candidate) throws FailoverAborted {
+        return !validity.isExpired() || (!addReturnedAcknowledgers() && areStillFrozen(candidate));
+    }
+
+    /** Returns whether the freeze has grown. */
+    private boolean addReturnedAcknowledgers() throws FailoverAborted {
+        Topology topology = state.failure.topology();
+        List<InstanceKey> missing = topology.replicasOf(state.failure.failed()).stream()
+                .filter(replica -> !replica.isLastCheckValid()
+                        && SemiSyncCluster.semiSync(replica).mayAcknowledge()
+                        && !state.measurement.failures().containsKey(replica.key())
+                        && topology.replicasOf(replica.key()).isEmpty())
+                .map(Member::key)
+                .toList();
+        if (missing.isEmpty()) {
+            return false;
         }
+        Topology probed = StalledAcknowledgers.probe(context, topology, missing, RETURN_TIMEOUT);
+        List<Observation> returned = probed.replicasOf(state.failure.failed()).stream()
+                .filter(replica -> missing.contains(replica.key()) && replica.isLastCheckValid())
+                .map(Member::observation)
+                .toList();
+        if (returned.isEmpty()) {
+            return false;
+        }
+        PrimaryFailure failure = state.failure.withTopology(IndirectReplicas.replacing(topology, returned));
+        if (!(planner.prepare(failure, state.measurement.failures()) instanceof Freeze freeze)) {
+            return false;
+        }
+        returned.forEach(replica -> context.record(replica.key() + " is reachable again; choosing again"));
+        state.growFreeze(failure, freeze);
+        return true;
+    }
+
+    private boolean areStillFrozen(InstanceKey candidate) {
         List<InstanceKey> frozen = state.measurement.positions().keySet().stream()
                 .filter(key -> !key.equals(candidate)
                         && state.freeze.stoppedReplicas().contains(key)

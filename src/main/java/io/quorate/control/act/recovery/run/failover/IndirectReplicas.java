@@ -73,10 +73,7 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
         }
         lostSources.forEach(
                 source -> context.record(source.key() + " is lost, so its replicas take part in the failover"));
-        state.failure = failure;
-        state.freeze = freeze;
-        state.proposeMoreStops(freeze);
-        FailoverAborted.throwIfInterrupted(context.intent().awaitCommit());
+        state.growFreeze(failure, freeze);
         return true;
     }
 

@@ -137,7 +137,7 @@ public final class PrimaryFailover implements Procedure {
         do {
             abortIfPrimaryHasStayed();
             candidate = selection.next();
-            freeze = new FreezeRecheck(context, state);
+            freeze = new FreezeRecheck(context, planner, state);
             earlier.fencePublishedCandidate();
         } while (!(catchUp(candidate)
                 && fence(candidate)

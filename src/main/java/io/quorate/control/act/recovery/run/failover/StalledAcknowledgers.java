@@ -48,10 +48,14 @@ final class StalledAcknowledgers {
         return hidden.isEmpty() ? topology : probe(context, topology, hidden);
     }
 
-    /** Uses new connections, because those of the recovery may be waiting for the replica status. */
     private static Topology probe(RecoveryContext context, Topology topology, List<InstanceKey> replicas) {
+        return probe(context, topology, replicas, TIMEOUT);
+    }
+
+    /** Uses new connections, because those of the recovery may be waiting for the replica status. */
+    static Topology probe(RecoveryContext context, Topology topology, List<InstanceKey> replicas, Duration timeout) {
         try (ServerConnections connections = new ServerConnections(context.gateways())) {
-            return new TopologyProbe(connections, context.tasks(), TIMEOUT).refresh(topology, replicas);
+            return new TopologyProbe(connections, context.tasks(), timeout).refresh(topology, replicas);
         }
     }
 
