@@ -1,6 +1,7 @@
 package io.quorate.model;
 
 import io.quorate.model.gtid.GtidSet;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -10,7 +11,7 @@ import java.util.Optional;
  * @param knownRunningAt the end of the earliest probe since which the server has certainly not restarted; empty if only the
  *     last successful probe shows that
  * @param refusedSince the start of the current series of failures, if a closed or refused connection began it. Empty after a
- *     timeout, because the server may have kept running for any time
+ *     timeout or a gap between two calls, because the server may have been cut off and kept running meanwhile
  * @param sourceLostAt the start of the first probe that found the I/O thread disconnected; empty unless the thread was connected
  *     at the probe before, and after an attempt to connect has timed out
  * @param previousPosition what the server had written at the successful probe before the last one
@@ -23,6 +24,9 @@ public record Continuity(
 
     static final Continuity NONE =
             new Continuity(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** Far longer than the interval between two pings of a primary, unless this node was paused or has very many to ping. */
+    private static final Duration MAX_GAP = Duration.ofSeconds(2);
 
     /** @param executed empty without GTIDs */
     public record Position(Optional<GtidSet> executed, BinlogCoordinates binlogEnd, Instant readAt) {}
@@ -38,10 +42,13 @@ public record Continuity(
         return new Continuity(runningAt, Optional.empty(), sourceLostAt(before, server, startedAt), positionOf(before));
     }
 
-    static Continuity afterFailure(Observation before, ProbeFailure cause, Instant startedAt) {
+    static Continuity afterFailure(
+            Observation before, ProbeFailure cause, Instant startedAt, Instant endedAt, Instant lastPingAt) {
+        Instant answeredAt = before.lastSeen().filter(lastPingAt::isBefore).orElse(lastPingAt);
+        boolean hasJustAnswered = answeredAt.plus(MAX_GAP).isAfter(endedAt);
         Continuity known = before.continuity();
         Optional<Instant> refusedSince = before.isLastCheckValid()
-                ? Optional.of(startedAt).filter(at -> cause.kind() == ProbeFailure.Kind.REFUSED)
+                ? Optional.of(startedAt).filter(at -> hasJustAnswered && cause.kind() == ProbeFailure.Kind.REFUSED)
                 : known.refusedSince;
         return new Continuity(known.knownRunningAt, refusedSince, known.sourceLostAt, known.previousPosition);
     }

@@ -118,6 +118,11 @@ public record Observation(
 
     /** Returns the observation after a failed probe or ping. */
     public Observation failed(ProbeFailure cause, Instant startedAt, Instant endedAt) {
+        return failed(cause, startedAt, endedAt, Instant.MIN);
+    }
+
+    /** @param lastPingAt the start of the last ping that the server answered */
+    public Observation failed(ProbeFailure cause, Instant startedAt, Instant endedAt, Instant lastPingAt) {
         return new Observation(
                 key,
                 instance,
@@ -131,7 +136,7 @@ public record Observation(
                 latency,
                 Optional.empty(),
                 multiSource,
-                Continuity.afterFailure(this, cause, startedAt));
+                Continuity.afterFailure(this, cause, startedAt, endedAt, lastPingAt));
     }
 
     public Observation withInstance(Instance newInstance) {

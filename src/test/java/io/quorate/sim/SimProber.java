@@ -37,6 +37,7 @@ final class SimProber {
     private final List<CompletableFuture<Observation>> pendingResults = new ArrayList<>();
     private Observation observation;
     private Phase phase = Phase.IDLE;
+    private Instant lastPingAt = Instant.MIN;
     private boolean isSource;
     private boolean isAwaitingReturn;
     private boolean isProbeRequested;
@@ -112,7 +113,7 @@ final class SimProber {
         report(
                 reply.error() == null
                         ? observation.succeeded(reply.value(), startedAt, tasks.instant())
-                        : observation.failed(reply.error().failure(), startedAt, tasks.instant()));
+                        : observation.failed(reply.error().failure(), startedAt, tasks.instant(), lastPingAt));
         completePendingResults(resultCount);
         if (isProbeRequested) {
             probeOrPing();
@@ -133,6 +134,9 @@ final class SimProber {
     }
 
     private void onPingEnded(Reply<Boolean> reply, Instant startedAt) {
+        if (reply.error() == null) {
+            lastPingAt = startedAt;
+        }
         boolean isKeepAlive = !needsPings() && !isFailing();
         if (reply.error() == null || isKeepAlive) {
             if (isFailing() || isProbeRequested) {
@@ -140,7 +144,7 @@ final class SimProber {
                 return;
             }
         } else if (isProbeRequested || shouldPingFrequently()) {
-            report(observation.failed(reply.error().failure(), startedAt, tasks.instant()));
+            report(observation.failed(reply.error().failure(), startedAt, tasks.instant(), lastPingAt));
             completePendingResults(pendingResults.size());
             isProbeRequested = false;
             scheduleProbe();

@@ -24,8 +24,8 @@ final class GatewayCalls {
      * @param instance present after a successful probe
      */
     record Result(Instant startedAt, Instant endedAt, Optional<Instance> instance, Optional<ProbeFailure> failure) {
-        Observation applyTo(Observation previous) {
-            return failure.map(cause -> previous.failed(cause, startedAt, endedAt))
+        Observation applyTo(Observation previous, Instant lastPingAt) {
+            return failure.map(cause -> previous.failed(cause, startedAt, endedAt, lastPingAt))
                     .orElseGet(() ->
                             SharedParts.of(previous.succeeded(instance.orElseThrow(), startedAt, endedAt), previous));
         }

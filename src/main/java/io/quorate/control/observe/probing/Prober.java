@@ -12,6 +12,7 @@ import io.quorate.base.concurrent.ActorTimer;
 import io.quorate.model.Observation;
 import io.quorate.model.SharedParts;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -105,6 +106,9 @@ public final class Prober {
     private final CallSchedule schedule;
     private ProberState state;
     private Phase phase = Phase.IDLE;
+
+    /** The start of the last ping that the server answered. */
+    private Instant lastPingAt = Instant.MIN;
 
     /**
      * How many of the waiting requests arrived before the running probe began. Only those requests are answered with
@@ -338,7 +342,7 @@ public final class Prober {
             startProbe();
             return;
         }
-        Observation observation = result.applyTo(state.observation());
+        Observation observation = result.applyTo(state.observation(), lastPingAt);
         if (peerResults.onLocalProbe(observation, state)) {
             report(observation);
             state.waitingRequesters().subList(0, answerableRequestCount).forEach(replyTo -> replyTo.tell(observation));
@@ -377,6 +381,9 @@ public final class Prober {
 
     private void onPingEnded(GatewayCalls.Result result) {
         services.sharing().onPinged(state.observation().key(), result.failure().isEmpty());
+        if (result.failure().isEmpty()) {
+            lastPingAt = result.startedAt();
+        }
         // A failed keep-alive ping of a replica is not reported, because a replica is allowed more time to answer than
         // the ping timeout.
         boolean isKeepAlive = !state.isPinged() && !state.isFailing();
@@ -386,7 +393,7 @@ public final class Prober {
                 return;
             }
         } else if (state.isProbeRequested() || schedule.shouldPingFrequently(state)) {
-            report(result.applyTo(state.observation()));
+            report(result.applyTo(state.observation(), lastPingAt));
             state.waitingRequesters().forEach(replyTo -> replyTo.tell(state.observation()));
             state = state.withoutRequests();
             scheduleProbe();
