@@ -102,12 +102,18 @@ final class CostRule {
                 .orElseGet(() -> recorded != null && recorded.isSameServer(server));
     }
 
-    /** With a baseline, any probe will do. The rejoin does not wait for a new one either. */
+    /**
+     * With a baseline, any probe will do. The rejoin does not wait for a new one either. Without one, only the successor
+     * itself shows what it lacks, because a later failover can have lost more.
+     */
     private Optional<Instance> currentPrimary() {
         return cost.baseline().isPresent()
                 ? Optional.ofNullable(facts.observations().get(status.primary()))
                         .flatMap(Observation::instance)
-                : facts.probedSince(status.primary(), recovery.ended().orElseThrow());
+                : recovery.successor()
+                        .filter(status.primary()::equals)
+                        .flatMap(successor ->
+                                facts.probedSince(successor, recovery.ended().orElseThrow()));
     }
 
     private Optional<GtidSet> missingOn(Instance primary, GtidSet executed) {
