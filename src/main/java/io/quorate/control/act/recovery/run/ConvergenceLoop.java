@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.FormerPrimaries;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
@@ -184,6 +185,15 @@ public record ConvergenceLoop(
                     .recovery(recoveryUid)
                     .map(recovery -> recovery.failure().replicas())
                     .orElse(List.of());
+        }
+
+        @Override
+        public boolean wasCandidate(InstanceKey key) {
+            RecoveryHistory history = state().recoveries();
+            return history.recovery(recoveryUid).stream()
+                    .flatMap(recovery -> history.attemptsUpTo(recovery).stream())
+                    .flatMap(attempt -> attempt.intent().stream())
+                    .anyMatch(chosen -> chosen.successor().equals(Optional.of(key)));
         }
 
         @Override

@@ -87,7 +87,9 @@ public final class Convergence {
             return true;
         }
         // A derived entry lists every former sibling, and replicas are repointed before a promotion is committed.
+        // The candidate's own entry is dropped once it has returned.
         boolean mayBeOwn = entry.interimSources().contains(source)
+                || input.others().wasCandidate(source)
                 || input.intent()
                         .server(source)
                         .filter(other -> other.role() == Role.CANDIDATE)

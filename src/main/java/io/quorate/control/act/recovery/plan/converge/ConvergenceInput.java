@@ -54,6 +54,9 @@ public record ConvergenceInput(
         /** The replicas that the failed server had when the recovery began. */
         List<InstanceKey> formerReplicas();
 
+        /** Whether the recovery, or an attempt that it has resumed, chose this server to be promoted. */
+        boolean wasCandidate(InstanceKey key);
+
         /** Empty with GTIDs, and on a node that did not run the recovery. */
         Optional<PromotionPoint> promotionPoint();
 

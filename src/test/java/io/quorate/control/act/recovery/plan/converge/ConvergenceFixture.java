@@ -61,6 +61,11 @@ public record ConvergenceFixture(Topology topology, Set<InstanceKey> fenced) imp
     }
 
     @Override
+    public boolean wasCandidate(InstanceKey key) {
+        return false;
+    }
+
+    @Override
     public List<InstanceKey> formerReplicas() {
         return topology.members().stream()
                 .filter(Member::isReplica)
