@@ -84,7 +84,10 @@ public enum FindingCode {
             "An earlier replication error, such as 1032 or 1062, shows that a server's data may differ."),
     COPY_FAILED(
             WARNING, OUTSIDE, "An `add-replica`, `rebuild` or rewind failed, and the server's data may be incomplete."),
-    SERVER_UNREACHABLE(WARNING, OUTSIDE, "A replica does not answer probes, or its source lists it and it never has."),
+    SERVER_UNREACHABLE(
+            WARNING,
+            OUTSIDE,
+            "A replica does not answer probes. It may be known only from its source's list of replicas."),
     REPLICATION_STOPPED(
             WARNING, QUORATE, "A replication thread is not running. Info while the server is in maintenance."),
     REPAIR_FAILED(WARNING, OUTSIDE, "`RepairReplication` cannot repair a replica, and makes no further attempt."),

@@ -1,8 +1,8 @@
 package io.quorate.sim.cases;
 
-import io.quorate.consensus.statemachine.RecoveryChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.sim.Faults;
 import io.quorate.sim.Simulation;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.quorate.control.diagnose.supervision;
 
-import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
@@ -13,6 +12,7 @@ import io.quorate.control.diagnose.policy.ClusterPolicy;
 import io.quorate.control.diagnose.supervision.peers.ClusterVotes;
 import io.quorate.control.observe.readmodel.BlockedRecovery;
 import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -192,7 +192,9 @@ final class RecoveryScheduler {
                 && !isShownBelowOldPrimary(key, topology)
                 && !runner.isBusy(key, requestedKind)
                 && !hasRecoveryJustEnded(key, now);
-        if (!mayStart || isViewPartial(key, now) || (requestedKind.isPresent() && requestProbesIfStale(key, topology, now))) {
+        if (!mayStart
+                || isViewPartial(key, now)
+                || (requestedKind.isPresent() && requestProbesIfStale(key, topology, now))) {
             return;
         }
         FailureSummary failure = votes.addTo(summary(diagnosis, topology));
