@@ -89,7 +89,7 @@ public final class RecoveryContext implements AutoCloseable {
         this.guard = lease.and(cancellation).and(new PreemptionGuard());
         this.startedAt = tasks.instant();
         this.journal = new StepJournal(request.uid(), services.log(), tasks);
-        this.outage = new OutageTimer(request, tasks::instant);
+        this.outage = new OutageTimer(request, tasks);
         this.gateways = ScopedGateways.of(services.gateways(), request.topology());
         this.claim = new WriteClaim(WriteClaim.Kind.RECOVERY, request.uid(), lease, StepGuard.ALLOW_ALL);
         this.writers = new ServerWriters(gateways, tasks, claim);
