@@ -111,10 +111,7 @@ final class RejoinPlan {
     private Checked<Choice> erase(Member server, List<RejoinMethod> methods, String reason) {
         if (strays.checkSharedHistory(server.key()) instanceof Verdict.Objection objection) {
             return Checked.refused(new Refusal(
-                    RefusalCode.WRONG_STATE,
-                    objection.reason(),
-                    "check that " + primary + " is the right server; if it is, rebuild " + server.key()
-                            + " by itself"));
+                    RefusalCode.WRONG_STATE, objection.reason(), StrayServers.remedyForUnsharedHistory(server.key())));
         }
         Map<InstanceKey, Choice> moves = new LinkedHashMap<>();
         Set<InstanceKey> leaving = new TreeSet<>(Set.of(server.key()));

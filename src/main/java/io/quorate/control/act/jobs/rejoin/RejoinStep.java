@@ -107,7 +107,11 @@ final class RejoinStep {
         return context.checkPrimary()
                 .and(() -> job.straysOf(context.work().clusterId())
                         .map(strays -> strays.checkPrimary()
-                                .and(() -> method.erases() ? strays.checkSharedHistory(server) : Verdict.allowed()))
+                                .and(() -> method.erases()
+                                        ? strays.checkSharedHistory(server)
+                                                .withReason(reason ->
+                                                        reason + "; " + StrayServers.remedyForUnsharedHistory(server))
+                                        : Verdict.allowed()))
                         .orElse(Verdict.unknown("Quorate no longer knows the cluster")));
     }
 

@@ -75,16 +75,23 @@ final class StrayServers {
     Verdict checkSharedHistory(InstanceKey server) {
         InstanceKey primary = primary().orElseThrow().key();
         Optional<GtidSet> held = cluster.topology().instance(primary).flatMap(Instance::executedGtids);
-        boolean isUnrelated = cluster.member(server)
+        GtidSet own = cluster.member(server)
                 .or(() -> view.member(server))
                 .flatMap(Member::instance)
                 .flatMap(Instance::executedGtids)
-                .filter(own -> !own.isEmpty() && held.filter(own::overlaps).isEmpty())
-                .isPresent();
+                .orElse(null);
+        if (own == null) {
+            return Verdict.unknown(server + " reports no GTIDs, so nothing shows that " + primary + " has its data");
+        }
         return Verdict.refusedIf(
-                isUnrelated,
+                !own.isEmpty() && held.filter(own::overlaps).isEmpty(),
                 primary + " has none of the transactions of " + server
                         + ", which may be the only copy of the cluster's data");
+    }
+
+    /** What to do if {@link #checkSharedHistory} objects. */
+    static String remedyForUnsharedHistory(InstanceKey server) {
+        return "check that the primary is the right server; if it is, rebuild " + server + " by itself";
     }
 
     /** The servers to examine first: the primary's replicas, and the top server of each topology that is left behind. */
