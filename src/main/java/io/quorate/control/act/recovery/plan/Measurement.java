@@ -105,6 +105,13 @@ public record Measurement(
         return new Measurement(positions, failures, excludedCandidates, connectingReplicas, threadStates);
     }
 
+    /** Lets the next freeze read the replica again. */
+    public Measurement withoutFailure(InstanceKey key) {
+        Map<InstanceKey, String> updatedReasons = new TreeMap<>(failures);
+        updatedReasons.remove(key);
+        return new Measurement(positions, updatedReasons, excludedCandidates, connectingReplicas, stalledCandidates);
+    }
+
     /** Records that the replica can no longer be read. */
     public Measurement withFailure(InstanceKey key, String reason) {
         Map<InstanceKey, ReplicaPosition> remainingPositions = new TreeMap<>(positions);

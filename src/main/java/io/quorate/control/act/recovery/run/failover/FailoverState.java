@@ -71,6 +71,9 @@ final class FailoverState {
     /** The stopped replicas that an operator has started since the freeze read them. */
     final Set<InstanceKey> startedByHand = new TreeSet<>();
 
+    /** The replicas that were missing from a freeze, and have been added to a later one. */
+    final Set<InstanceKey> returnedReplicas = new TreeSet<>();
+
     /** Whether the old primary came back after a candidate was reset, and may have been set read-only. */
     boolean hasPrimaryReturnedLate;
 

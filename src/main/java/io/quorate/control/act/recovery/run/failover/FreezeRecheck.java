@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.base.concurrent.Deadline;
-import io.quorate.control.act.recovery.plan.Freeze;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
@@ -10,6 +9,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import java.util.List;
 /**
  * Checks that the replicas are still frozen after a slow catch-up or hook. A replica that restarts connects to the old primary
  * by itself, and can acknowledge commits that the candidate lacks. Its planned move would then discard them. So can a semi-sync
- * replica that was unreachable at the diagnosis, and has returned.
+ * replica that was unreachable at the diagnosis or at the freeze, and has returned.
  */
 final class FreezeRecheck {
 
@@ -52,10 +52,7 @@ final class FreezeRecheck {
     private boolean addReturnedAcknowledgers() throws FailoverAborted {
         Topology topology = state.failure.topology();
         List<InstanceKey> missing = topology.replicasOf(state.failure.failed()).stream()
-                .filter(replica -> !replica.isLastCheckValid()
-                        && SemiSyncCluster.semiSync(replica).mayAcknowledge()
-                        && !state.measurement.failures().containsKey(replica.key())
-                        && topology.replicasOf(replica.key()).isEmpty())
+                .filter(replica -> SemiSyncCluster.semiSync(replica).mayAcknowledge() && isMissing(replica))
                 .map(Member::key)
                 .toList();
         if (missing.isEmpty()) {
@@ -64,18 +61,42 @@ final class FreezeRecheck {
         Topology probed = StalledAcknowledgers.probe(context, topology, missing, RETURN_TIMEOUT);
         List<Observation> returned = probed.replicasOf(state.failure.failed()).stream()
                 .filter(replica -> missing.contains(replica.key()) && replica.isLastCheckValid())
+                .filter(replica -> !state.measurement.failures().containsKey(replica.key()) || mayReceive(replica))
                 .map(Member::observation)
                 .toList();
         if (returned.isEmpty()) {
             return false;
         }
-        PrimaryFailure failure = state.failure.withTopology(IndirectReplicas.replacing(topology, returned));
-        if (!(planner.prepare(failure, state.measurement.failures()) instanceof Freeze freeze)) {
-            return false;
+        for (Observation replica : returned) {
+            if (!state.returnedReplicas.add(replica.key())) {
+                throw new FailoverAborted(
+                        FailoverAborted.Undo.RESTORE_WRITES,
+                        replica.key() + " cannot be stopped, and may acknowledge commits of " + state.failure.failed()
+                                + "; stop its replication or shut it down, then run the failover again");
+            }
+            state.measurement = state.measurement.withoutFailure(replica.key());
+            context.record(replica.key() + " is reachable again; choosing again");
         }
-        returned.forEach(replica -> context.record(replica.key() + " is reachable again; choosing again"));
-        state.growFreeze(failure, freeze);
+        PrimaryFailure failure = state.failure.withTopology(IndirectReplicas.replacing(topology, returned));
+        state.growFreeze(failure, planner.freeze(failure));
         return true;
+    }
+
+    /** A silenced replica acknowledges nothing, and an abandoned candidate may no longer be a replica. */
+    private boolean isMissing(Member replica) {
+        InstanceKey key = replica.key();
+        return (!replica.isLastCheckValid() || state.measurement.failures().containsKey(key))
+                && !state.failure.silencedReplicas().contains(key)
+                && !state.lostCandidates.contains(key);
+    }
+
+    /** A replica that has failed twice is left out while it is only trying to connect, because the primary is probably down. */
+    private boolean mayReceive(Member replica) {
+        return replica.channel()
+                .filter(channel -> channel.ioThread() == ThreadState.RUNNING
+                        || (channel.ioThread() != ThreadState.STOPPED
+                                && !state.returnedReplicas.contains(replica.key())))
+                .isPresent();
     }
 
     private boolean areStillFrozen(InstanceKey candidate) {
