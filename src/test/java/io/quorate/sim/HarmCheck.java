@@ -55,7 +55,6 @@ final class HarmCheck {
                 && !isUndoWaitingForServer()
                 && !(cluster.hasPrimaryDivergedFromCandidate() && hasCriticalFinding())
                 && !isIsolationFenceWaiting()
-                && !isProxyWaitingForUnreachablePrimary()
                 && !isLeaderUnableToGiveWay()
                 && !isPrimaryBehindItsReplicas()
                 && !hasSuccessorFailedInBlockPeriod()
@@ -244,16 +243,6 @@ final class HarmCheck {
                                         || server.source().isEmpty()));
     }
 
-    /** Neither the leader nor a replica reaches the primary, so nothing shows that a restarted proxy should write to it. */
-    private boolean isProxyWaitingForUnreachablePrimary() {
-        SimServer primary = cluster.primary();
-        return cluster.hasProxyWithoutWriter()
-                && hasCriticalFinding()
-                && faults.ongoingOutage(primary)
-                        .filter(period -> period.outage.affectsReplicas() || !hasWitness(primary))
-                        .isPresent();
-    }
-
     /** A real leader that alone misses the primary gives way. Simulated nodes compare what they reach only if they vote. */
     private boolean isLeaderUnableToGiveWay() {
         SimServer primary = cluster.primary();
@@ -264,13 +253,6 @@ final class HarmCheck {
                 && faults.ongoingOutage(primary)
                         .filter(period -> period.outage == Faults.Outage.CUT_FROM_LEADER)
                         .isPresent();
-    }
-
-    private boolean hasWitness(SimServer primary) {
-        return cluster.checked().servers().stream()
-                .anyMatch(server -> server.source().equals(Optional.of(primary.key()))
-                        && faults.ongoingOutage(server).isEmpty()
-                        && server.instance().isReplicating());
     }
 
     /** Only a person may open a primary that has lost transactions, or choose between them and those that it has taken since. */

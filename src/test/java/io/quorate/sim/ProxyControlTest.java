@@ -104,17 +104,17 @@ class ProxyControlTest {
     }
 
     @Test
-    void aProxyWithoutARouteGetsNoPrimaryThatNobodyReaches() {
+    void aProxyWithoutARouteGetsThePrimaryThatOnlyItsClientsReach() {
         Simulation.run(sim -> {
             SimProxy proxy = start(sim).get(0);
             sim.hooks().fail(HookPoint.PRE_FAILOVER);
-            sim.faults().kill("db1");
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
             sim.sleep(Duration.ofSeconds(10));
 
             proxy.overwrite(new ProxyState(List.of(), List.of(), false));
             sim.sleep(TWO_CHECKS);
 
-            assertThat(proxy.state().writers()).isEmpty();
+            assertThat(proxy.state().writers()).isEqualTo(keys(sim, "db1"));
         });
     }
 

@@ -227,10 +227,6 @@ final class ScenarioCluster {
                 && (!checked.hasTampering() || checked.hasBeenPrimary(server));
     }
 
-    boolean hasProxyWithoutWriter() {
-        return proxy.filter(route -> route.writer().isEmpty()).isPresent();
-    }
-
     /** Tries to commit, through the proxy if there is one. Blocks for a moment. */
     boolean canCommit() {
         List<Write> writes = proxy.map(route -> route.writer().filter(server -> !server.isNewAtAddress()).stream())

@@ -146,8 +146,9 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
     }
 
     /**
-     * The proxy has missed a switch or lost its route, and may reach the primary although this node cannot. The evidence
-     * for the primary's role is its promotion, or a replica that still replicates from it.
+     * The proxy has missed a switch or lost its route, and may reach the primary although this node cannot. A proxy without
+     * a route gets the one that it would otherwise have kept. Another writer is replaced only on the evidence of the primary's
+     * promotion, or of a replica that still replicates from it.
      */
     private Optional<InstanceKey> unreachablePrimaryInPlaceOf(List<InstanceKey> writers) {
         return primaryMember()
@@ -157,8 +158,8 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
                 .filter(primary -> writers.stream()
                         .allMatch(writer ->
                                 isFenced(writer) || (cluster.isAncestor(primary, writer) && !isWritable(writer))))
-                .filter(primary -> (!writers.isEmpty() && wasPromotedLast(primary))
-                        || (hasConnectedReplica(primary) && (isWritable(primary) || wasPromotedLast(primary))));
+                .filter(primary -> wasPromotedLast(primary)
+                        || (isWritable(primary) && (writers.isEmpty() || hasConnectedReplica(primary))));
     }
 
     private boolean wasPromotedLast(InstanceKey server) {
