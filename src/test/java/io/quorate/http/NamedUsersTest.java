@@ -315,6 +315,7 @@ class NamedUsersTest {
             shop-operator | 'role':'viewer','clusters':null,'expiresInSeconds':60                | 201
             admin         | 'role':'viewer','clusters':['shop'],'expiresInSeconds':60            | 400
             admin         | 'role':'operator','clusters':[],'expiresInSeconds':60                | 400
+            admin         | 'role':'operator','clusters':['shop','shpo'],'expiresInSeconds':60   | 400
             admin         | 'role':'root','expiresInSeconds':60                                  | 400
             admin         | 'role':'admin'                                                       | 400
             admin         | 'role':'admin','expiresInSeconds':0                                  | 400

@@ -3,6 +3,8 @@ package io.quorate.service.users;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.UserChange;
 import io.quorate.consensus.statemachine.UserState;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.Secret;
 import io.quorate.model.users.ApiToken;
 import io.quorate.model.users.Grant;
@@ -25,7 +27,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Creates, verifies, lists and revokes API tokens. A token has the form {@code qrt_ID_SECRET}. */
-public record ApiTokens(ReplicatedLog log, InstantSource clock, TokenUses uses, UserDirectory directory) {
+public record ApiTokens(
+        ReplicatedLog log, InstantSource clock, TokenUses uses, UserDirectory directory, ReadModel readModel) {
 
     private static final Pattern TOKEN = Pattern.compile("qrt_([0-9a-f]{16})_[0-9a-f]{64}");
     private static final int MAX_NAME_LENGTH = 100;
@@ -36,7 +39,7 @@ public record ApiTokens(ReplicatedLog log, InstantSource clock, TokenUses uses, 
     public record Created(ApiToken token, Secret secret) {}
 
     public static ApiTokens of(Ports ports, UserDirectory directory) {
-        return new ApiTokens(ports.log(), ports.clock(), ports.tokenUses(), directory);
+        return new ApiTokens(ports.log(), ports.clock(), ports.tokenUses(), directory, ports.readModel());
     }
 
     /** Empty if the token is forged, expired or revoked, or if its owner no longer has a role. */
@@ -79,6 +82,7 @@ public record ApiTokens(ReplicatedLog log, InstantSource clock, TokenUses uses, 
                             + caller.permissions().describe(),
                     "Choose a lower role, or limit the token to your clusters.");
         }
+        grant.clusters().ifPresent(aliases -> aliases.forEach(this::requireKnown));
         String id = Secrets.randomHex(8);
         String secret = "qrt_" + id + "_" + Secrets.randomHex(32);
         Instant now = clock.instant();
@@ -87,6 +91,18 @@ public record ApiTokens(ReplicatedLog log, InstantSource clock, TokenUses uses, 
         return log.propose(new UserChange.CreateApiToken(token))
                 .thenApply(Changes::valueOrThrow)
                 .thenApply(_ -> new Created(token, Secret.of(secret)));
+    }
+
+    /** A token with a misspelt alias would fail only when it is needed. */
+    private void requireKnown(String alias) {
+        FleetView view = readModel.view();
+        if (!view.isRecordedAlias(alias)
+                && view.clusters().stream().noneMatch(cluster -> cluster.alias().equals(alias))) {
+            throw new Rejected(
+                    ProblemCode.INVALID_BODY,
+                    "no cluster has the alias '" + alias + "'",
+                    "Correct the alias, or discover the cluster first.");
+        }
     }
 
     private void validate(String name, Grant grant, long lifetimeSeconds) {
