@@ -103,7 +103,24 @@ public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands pr
                         || member.observation().otherChannels().isEmpty())
                 .map(Member::key)
                 .toList();
-        return changes.propose(
-                requester, new FleetChange.Forget(keys, fleet.now().plus(forgetDuration)));
+        FleetChange.Forget forget = new FleetChange.Forget(keys, fleet.now().plus(forgetDuration));
+        changes.authorizer().require(requester, forget);
+        cluster.id().ifPresent(this::requireNoOpenJob);
+        return changes.propose(requester, forget);
+    }
+
+    private void requireNoOpenJob(String clusterId) {
+        fleet.state()
+                .jobRegistry()
+                .open()
+                .filter(job ->
+                        job.cluster(clusterId).filter(work -> !work.hasEnded()).isPresent())
+                .findFirst()
+                .ifPresent(job -> {
+                    throw new Rejected(
+                            ProblemCode.REFUSED_BY_STATE,
+                            job.label() + " has work left on the cluster",
+                            "Cancel the job, or wait until it has ended.");
+                });
     }
 }

@@ -230,7 +230,9 @@ export function clusterCommands(cluster) {
             id: "forget",
             label: "Forget cluster",
             subject,
-            description: "Stops monitoring and recovering its servers. The servers are not changed.",
+            description:
+                "Stops monitoring and recovering its servers, and deletes the cluster's policy, manual alias and downtime. " +
+                "If you discover it again, it has the default policy. The servers are not changed, and keep their tags and promotion rules.",
             isDestructive: true,
             request: () => ({ method: "DELETE", path: base }),
             next: () => "#/",

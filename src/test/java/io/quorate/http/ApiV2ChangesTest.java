@@ -9,7 +9,11 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.model.InstanceKey;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -235,6 +239,17 @@ class ApiV2ChangesTest {
         assertThat(problemCode(send("DELETE", "instances/new1:3306", ""))).isEqualTo("unknown-instance");
         assertThat(send("DELETE", "clusters/shop", "").status()).isEqualTo(204);
         assertThat(send("POST", "instances/db1:3306/refresh", "").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aClusterWithAnOpenJobIsForgottenOnlyAfterTheJobIsCancelled() {
+        node.log.propose(new ClusterChange.RegisterCluster("db1:3306", "c1", "shop", new TreeSet<>()));
+        node.log.propose(new JobChange.CreateJob(SampleJobs.takeover("c1", "shop", new InstanceKey("db1", 3306))));
+
+        assertThat(send("DELETE", "clusters/shop", "").status()).isEqualTo(409);
+
+        assertThat(send("POST", "jobs/1/cancel", "").status()).isEqualTo(200);
+        assertThat(send("DELETE", "clusters/shop", "").status()).isEqualTo(204);
     }
 
     @Test

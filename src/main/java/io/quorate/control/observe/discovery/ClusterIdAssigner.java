@@ -85,10 +85,21 @@ public final class ClusterIdAssigner {
                 state.fleet().known(),
                 primariesInRecovery(state, clusters),
                 now));
+        changes.addAll(0, aliasRemovals(changes, state));
         changes.addAll(endDowntimeChanges(clusters, statuses));
         pendingProposals =
                 CompletableFuture.allOf(changes.stream().map(this::propose).toArray(CompletableFuture[]::new));
         clusters.forEach(this::reportConflict);
+    }
+
+    /** The alias of a forgotten cluster must not return without its policy, because it may turn automatic failovers on. */
+    private static List<Change> aliasRemovals(List<Change> changes, ReplicatedState state) {
+        return changes.stream()
+                .flatMap(change ->
+                        change instanceof ClusterChange.RemoveCluster(String name) ? Stream.of(name) : Stream.empty())
+                .filter(state.metadata().aliasOverrides()::containsKey)
+                .<Change>map(name -> new MetadataChange.SetAliasOverride(name, ""))
+                .toList();
     }
 
     /**

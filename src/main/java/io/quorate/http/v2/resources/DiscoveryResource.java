@@ -1,6 +1,7 @@
 package io.quorate.http.v2.resources;
 
 import static io.quorate.service.api.v2.ProblemCode.IGNORED_BY_FILTER;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
 import static io.quorate.service.api.v2.ProblemCode.SERVER_UNREACHABLE;
 import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_INSTANCE;
@@ -47,7 +48,7 @@ record DiscoveryResource(FleetLookup fleet, Discovery discovery, HttpSettings se
                         .handledAsyncBy(this::refresh),
                 Endpoint.delete("clusters/:cluster", "Forgets all servers of a cluster")
                         .returnsNoContent()
-                        .mayFailWith(UNKNOWN_CLUSTER)
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .handledAsyncBy(this::forgetCluster));
     }
