@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.LongTestSlices;
 import io.quorate.app.upgrade.ReleasedClasses;
+import io.quorate.app.warmup.WarmUpSchedule;
 import io.quorate.consensus.statemachine.Formats;
 import io.quorate.demo.sandbox.HeldRequest;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -47,6 +48,7 @@ class RollingUpgradeIT {
                         "-XX:+UseSerialGC",
                         "-Xmn24m",
                         "-XX:TieredStopAtLevel=1",
+                        "-D" + WarmUpSchedule.ENABLED_PROPERTY + "=false",
                         "-Dlogback.configurationFile=logback.xml",
                         "@" + JVM_ARGUMENTS_FILE,
                         "io.quorate.app.Main"),
@@ -215,7 +217,7 @@ class RollingUpgradeIT {
             cluster.await("the candidate is reset", opening.text()::isDone);
 
             cluster.nodes.nodes().forEach(ClusterNode::kill);
-            cluster.nodes.nodes().forEach(RollingUpgradeIT::startCurrentBuild);
+            upgrade(cluster, cluster.nodes.nodes());
 
             SandboxServer successor = cluster.awaitWrites();
             opening.deliver();
@@ -239,7 +241,7 @@ class RollingUpgradeIT {
             cluster.await("no server is writable", opening.text()::isDone);
 
             cluster.nodes.nodes().forEach(ClusterNode::kill);
-            cluster.nodes.nodes().subList(0, upgradedNodes).forEach(RollingUpgradeIT::startCurrentBuild);
+            upgrade(cluster, cluster.nodes.nodes().subList(0, upgradedNodes));
 
             assertThat(cluster.awaitWrites()).isEqualTo(primary);
             opening.deliver();
@@ -268,7 +270,7 @@ class RollingUpgradeIT {
             cluster.await("the rows are undone", reset.text()::isDone);
 
             cluster.nodes.nodes().forEach(ClusterNode::kill);
-            cluster.nodes.nodes().forEach(RollingUpgradeIT::startCurrentBuild);
+            upgrade(cluster, cluster.nodes.nodes());
 
             cluster.await(
                     "the rewind has ended",
@@ -301,11 +303,17 @@ class RollingUpgradeIT {
 
             cluster.nodes.nodes().forEach(ClusterNode::kill);
             candidate.link().orElseThrow().restore();
-            cluster.nodes.nodes().forEach(RollingUpgradeIT::startCurrentBuild);
+            upgrade(cluster, cluster.nodes.nodes());
 
             assertThat(cluster.awaitWrites()).isEqualTo(primary);
             cluster.awaitWhole(primary);
         }
+    }
+
+    /** Waits until one of the nodes answers as the leader, so that their start is no part of the time for the recovery. */
+    private static void upgrade(RelayedCluster cluster, List<ClusterNode> nodes) {
+        nodes.forEach(RollingUpgradeIT::startCurrentBuild);
+        cluster.nodes.awaitLeaderAmong(nodes);
     }
 
     private static String checksum(SandboxServer server) {
