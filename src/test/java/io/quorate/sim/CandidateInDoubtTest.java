@@ -5,6 +5,7 @@ import static io.quorate.sim.RoleChangeScript.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -46,6 +47,35 @@ class CandidateInDoubtTest {
 
             assertThat(sim.server("db1").isWritable()).isTrue();
             script.awaitCluster("db1", "db2");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateThatDiesAfterItsResetIsNotFailedOver(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.configure(DurabilityKeys.DURABILITY, "lossless");
+            script.start();
+            sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);
+            // The pause lets a probe see db2 without a source.
+            sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), () -> {
+                sim.faults().pauseLeader(Duration.ofMillis(1100));
+                sim.faults()
+                        .beforeStatement(
+                                on("db2", Kind.SET_SEMI_SYNC),
+                                () -> sim.faults().kill("db2"));
+            });
+
+            sim.await(sim.forceFailover("db1", Optional.of("db2")));
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.server("db3").isReadOnly()).isTrue();
+            sim.faults().endOutage("db1");
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+            script.awaitCluster("db1", "db2", "db3");
         });
     }
 

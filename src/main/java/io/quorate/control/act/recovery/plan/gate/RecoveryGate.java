@@ -63,7 +63,7 @@ public final class RecoveryGate {
             List<RecoveryRecord> recoveries,
             Map<InstanceKey, ServerStatus> serverStatuses,
             Function<InstanceKey, Optional<ClusterIntent>> intentOf) {
-        /** Without the intents, which matter only to the recovery of a read-only primary. */
+        /** Without the intents, which matter only while a recovery has left work unfinished. */
         public GateState(
                 boolean areRecoveriesDisabled,
                 List<RecoveryRecord> recoveries,

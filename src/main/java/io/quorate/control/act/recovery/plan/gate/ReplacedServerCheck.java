@@ -67,6 +67,7 @@ record ReplacedServerCheck(
                         "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key())))
                 .or(this::checkRealCoPrimary)
                 .or(this::checkNoUnfinishedTakeover)
+                .or(this::checkNotMeantAsReplica)
                 .or(this::checkIntendedPrimary)
                 .orElseGet(() -> Check.pass(Gate.REPLACED, "it has not been replaced", ""));
     }
@@ -116,6 +117,22 @@ record ReplacedServerCheck(
                                         + ShellWord.of(failure.key())))
                         .stream())
                 .findFirst();
+    }
+
+    /** A candidate that has failed after its reset looks like the primary of its own replicas. The real primary has no fence. */
+    private Optional<Check> checkNotMeantAsReplica() {
+        InstanceKey key = failure.key();
+        return gateState
+                .intentOf()
+                .apply(key)
+                .filter(intent -> kind == RecoveryKind.PRIMARY && intent.wantsAsReplica(key))
+                .map(intent -> Check.fail(
+                        Gate.REPLACED,
+                        key + " was not promoted; the primary is " + intent.primary(),
+                        "",
+                        "bring it back, or relocate its replicas below " + intent.primary()
+                                + ". If both servers are lost, make sure that they stay down, then run: quorate-client recover "
+                                + ShellWord.of(key)));
     }
 
     /** A read-only server without a source may be a reset candidate, or a new primary that has lost transactions. */
