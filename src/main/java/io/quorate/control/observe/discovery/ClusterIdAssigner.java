@@ -97,7 +97,7 @@ public final class ClusterIdAssigner {
         return changes.stream()
                 .flatMap(change ->
                         change instanceof ClusterChange.RemoveCluster(String name) ? Stream.of(name) : Stream.empty())
-                .filter(state.metadata().aliasOverrides()::containsKey)
+                .filter(name -> state.metadata().aliasOverrides().containsKey(name))
                 .<Change>map(name -> new MetadataChange.SetAliasOverride(name, ""))
                 .toList();
     }
