@@ -219,7 +219,7 @@ class DriverRoutesTest {
             sim.sleep(Duration.ofSeconds(15));
 
             assertThat(driver.last().isAuthoritative()).isTrue();
-            assertThat(driver.last().primary()).isEmpty();
+            assertThat(driver.last().primary()).contains(sim.key("db1"));
             assertThat(driver.last().fenced()).isEmpty();
             assertThat(driver.node.services().ports().findings().report().all())
                     .noneMatch(finding -> finding.code().startsWith("proxy"));
