@@ -2,6 +2,7 @@ package io.quorate.control.act.recovery.plan.gate;
 
 import io.quorate.base.text.ShellWord;
 import io.quorate.model.FailureSummary;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
@@ -184,8 +185,21 @@ record ReplacedServerCheck(
                 && status.state() == ServerStatus.State.LOST
                 && status.role() == ServerStatus.Role.PRIMARY
                 && status.isLeftBehind()
-                && topology.member(status.primary()).isEmpty()
+                && !isSuccessorReplicaAgain(status)
                 && !wasWritableSince;
+    }
+
+    /** A probe from during the takeover also shows the successor below the failed server. */
+    private boolean isSuccessorReplicaAgain(ServerStatus status) {
+        return topology.member(status.primary())
+                .filter(successor -> successor
+                        .observation()
+                        .lastSeen()
+                        .filter(status.since()::isBefore)
+                        .isPresent())
+                .flatMap(Member::instance)
+                .filter(Instance::isReadOnly)
+                .isPresent();
     }
 
     private boolean wasFailedServerPromotedBy(RecoveryRecord recovery) {
